@@ -2,7 +2,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.vaultdr.aws.Adapters;
 import io.vaultdr.aws.AwsClients;
-import io.vaultdr.handler.ProveSnapshotHandler;
 import io.vaultdr.handler.RestoreHost;
 import io.vaultdr.model.VaultId;
 import io.vaultdr.proof.Prover;
@@ -53,7 +52,7 @@ final class ProveBench {
     private static void prove(RestoreHost host, String id) throws IOException {
         Manifest snapshot = host.store().committed(id).orElseThrow();
         long start = System.nanoTime();
-        Prover.Outcome made = ProveSnapshotHandler.prover(host, stage -> {})
+        Prover.Outcome made = host.prover(stage -> {})
                 .prove(snapshot, 1, new Deadline(CLOCK, CLOCK.instant().plus(Duration.ofMinutes(10))));
         double seconds = (System.nanoTime() - start) / 1e9;
         JsonNode proof = Json.MAPPER.valueToTree(made.proof());

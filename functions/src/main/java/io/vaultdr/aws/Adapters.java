@@ -1,10 +1,12 @@
 package io.vaultdr.aws;
 
 import io.vaultdr.cluster.RetirePeer;
+import io.vaultdr.cluster.StoredSecret;
 import io.vaultdr.failover.EvidenceLog;
 import io.vaultdr.failover.Executions;
 import io.vaultdr.failover.Ledger;
 import io.vaultdr.failover.Pager;
+import io.vaultdr.failover.ReadinessCheck;
 import io.vaultdr.failover.VaultState;
 import io.vaultdr.healing.Marks;
 import io.vaultdr.model.Epoch;
@@ -15,10 +17,13 @@ import io.vaultdr.promotion.NodeCommands;
 import io.vaultdr.runtime.Settings;
 import io.vaultdr.runtime.VaultMetrics;
 import io.vaultdr.runtime.VaultSettings;
+import io.vaultdr.runtime.VaultSettings.Flag;
 import io.vaultdr.snapshot.Catalog;
+import io.vaultdr.snapshot.NodeConfiguration;
 import io.vaultdr.snapshot.Proofs;
 import io.vaultdr.snapshot.Serving;
 import io.vaultdr.snapshot.SnapshotStore;
+import io.vaultdr.traffic.TrafficFlag;
 import io.vaultdr.vault.HttpVaultClients;
 import io.vaultdr.vault.LeaderFinder;
 import io.vaultdr.vault.Login;
@@ -135,6 +140,11 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
         return vault.seen().stream().map(this::snapshots).toList();
     }
 
+    /** The versions of the objects in this account's own snapshot buckets. */
+    public List<S3ObjectVersions> objectVersions() {
+        return vault.own().stream().map(bucket -> new S3ObjectVersions(aws, bucket, vault.vault())).toList();
+    }
+
     /** The proofs in {@link #snapshotStores}; none below the stage {@code proven}. */
     public List<Proofs> proofs() {
         return proven()
@@ -192,6 +202,44 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
                         leaders().await(vault.home(), ELECTION).leader().address().map(URI::getAuthority).orElse("")),
                         Epoch.ZERO))
                 .orElseGet(this::serving);
+    }
+
+    /** The flags that send clients to DR. */
+    public List<TrafficFlag> flags() {
+        return vault.traffic().stream().flatMap(traffic -> traffic.flags().stream()).map(flag -> switch (flag) {
+            case Flag.InBucket it -> new S3FlagBucket(aws.s3(it.region()), it);
+            case Flag.InMetric it -> new CloudWatchTrafficFlag(aws.cloudWatch(it.region()), it);
+        }).toList();
+    }
+
+    /** A secret of Secrets Manager in the region {@code at}. */
+    public StoredSecret secret(String at, String name) {
+        return new SecretsManagerSecret(at, aws.secretsManager(at), name);
+    }
+
+    /** Checks whether DR could take over. Empty unless this region is the vantage in the DR region. */
+    public Optional<ReadinessCheck> readiness() {
+        return vault.vantages()
+                .stream()
+                .filter(it -> it.region().equals(region) && it.role() == VaultSettings.Vantage.Role.DR)
+                .findFirst()
+                .map(_ -> new ReadinessCheck(region, vault, vaultClients, () -> capacity().size().max(),
+                        intent -> new SecretValues(aws.secretsManager(dr().region()))
+                                .exists(dr().login() + "/" + intent),
+                        evidence()::standby, drCatalog(), drProofs(), clock()));
+    }
+
+    /** How DR's server is configured, as it was read last. Only home has a standby. */
+    public Optional<NodeConfiguration> standby() {
+        return side() == Side.HOME && vault.failover().isPresent() ? evidence().standby() : Optional.empty();
+    }
+
+    /** Reads how DR's server is configured, and keeps it for {@link #standby} and {@link #readiness}. */
+    public NodeConfiguration readStandby() {
+        NodeConfiguration read = new SsmCommands(aws::ssm, clock()).read(dr(), failover().configurationDocument(),
+                Duration.ofSeconds(90));
+        evidence().put(read, clock().instant());
+        return read;
     }
 
     /** The marks that the nodes of an active-active cluster read. */

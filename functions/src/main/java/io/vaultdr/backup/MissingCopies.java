@@ -4,6 +4,8 @@ import io.vaultdr.backup.Transfer.Result;
 import io.vaultdr.model.Failure;
 import io.vaultdr.runtime.Deadline;
 import io.vaultdr.runtime.Parallel;
+import io.vaultdr.runtime.RetentionSettings;
+import io.vaultdr.runtime.VaultSettings;
 import io.vaultdr.snapshot.Archive;
 import io.vaultdr.snapshot.Archive.Sound;
 import io.vaultdr.snapshot.Manifest;
@@ -23,6 +25,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Copies snapshots that a bucket lacks, because it didn't answer when they were taken. The archive comes from another
@@ -42,7 +45,7 @@ public final class MissingCopies {
 
     private final List<? extends SnapshotStore> stores;
     private final List<? extends Proofs> proofs;
-    private final CopyRules owed;
+    private final CopyRules rules;
     private final Path scratch;
 
     /**
@@ -50,11 +53,11 @@ public final class MissingCopies {
      *
      * @param proofs of the same buckets; none below the stage {@code proven}
      */
-    public MissingCopies(List<? extends SnapshotStore> stores, List<? extends Proofs> proofs, CopyRules owed,
+    public MissingCopies(List<? extends SnapshotStore> stores, List<? extends Proofs> proofs, CopyRules rules,
             Path scratch) {
         this.stores = stores;
         this.proofs = proofs;
-        this.owed = owed;
+        this.rules = rules;
         this.scratch = scratch;
     }
 
@@ -74,6 +77,26 @@ public final class MissingCopies {
          */
         public static CopyRules last(int last, Set<String> elsewhere) {
             return new CopyRules(Math.min(COMPARED, last), elsewhere);
+        }
+
+        /**
+         * The rules for the buckets of {@code vault}.
+         *
+         * @throws Failure.Terminal if a bucket is in another account and {@code keep} is empty
+         */
+        public static CopyRules of(VaultSettings vault, Optional<RetentionSettings> keep) {
+            if (!vault.apart()) {
+                return ALL;
+            }
+            int last = keep.map(RetentionSettings::last)
+                    .orElseThrow(() -> new Failure.Terminal("read the settings of vault " + vault.vault(),
+                            "they don't say which snapshots stay in every bucket", "Deploy it again"));
+            return last(last,
+                    vault.buckets()
+                            .stream()
+                            .filter(bucket -> !bucket.account().equals(vault.account()))
+                            .map(VaultSettings.Bucket::region)
+                            .collect(Collectors.toSet()));
         }
     }
 
@@ -97,7 +120,7 @@ public final class MissingCopies {
                 return Optional.empty();
             }
         });
-        return compare(stores, ids, owed);
+        return compare(stores, ids, rules);
     }
 
     /**
@@ -107,18 +130,18 @@ public final class MissingCopies {
      * answer
      */
     static List<Missing> compare(List<? extends SnapshotStore> stores, List<Optional<List<String>>> ids,
-            CopyRules owed) {
+            CopyRules rules) {
         List<Missing> all = new ArrayList<>();
         for (int to = 0; to < stores.size(); to++) {
             for (int from = 0; from < stores.size(); from++) {
                 if (from == to || ids.get(from).isEmpty() || ids.get(to).isEmpty()
-                        || owed.elsewhere().contains(stores.get(from).region())) {
+                        || rules.elsewhere().contains(stores.get(from).region())) {
                     continue;
                 }
                 List<String> there = ids.get(to).get();
                 // Older than the oldest one that was listed: it may be there.
                 String oldest = there.size() < COMPARED ? "" : there.getLast();
-                for (String id : ids.get(from).get().stream().limit(owed.compared()).toList()) {
+                for (String id : ids.get(from).get().stream().limit(rules.compared()).toList()) {
                     if (!there.contains(id) && id.compareTo(oldest) > 0 && !planned(all, id, stores.get(to))) {
                         all.add(new Missing(id, stores.get(from), stores.get(to)));
                     }
@@ -174,7 +197,7 @@ public final class MissingCopies {
                 for (int b = 0; b < proofs.size(); b++) {
                     Optional<Proof> there = found.get(b).get(at);
                     if (latest.isPresent() && !latest.equals(there)
-                            && !owed.elsewhere().contains(proofs.get(b).region())) {
+                            && !rules.elsewhere().contains(proofs.get(b).region())) {
                         proofs.get(b).write(latest.get());
                         LOG.info("The proof of {} was copied to {}", ids.get(at), proofs.get(b).region());
                     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 
 import io.vaultdr.aws.Adapters;
 import io.vaultdr.aws.KmsSealKeys;
+import io.vaultdr.failover.Readiness;
 import io.vaultdr.model.Check;
 import io.vaultdr.model.Failure;
 import io.vaultdr.model.Side;
@@ -16,6 +17,7 @@ import io.vaultdr.setup.VaultSetup;
 import io.vaultdr.snapshot.Catalog;
 import io.vaultdr.snapshot.Manifest;
 import io.vaultdr.snapshot.SealKeys;
+import io.vaultdr.snapshot.SnapshotStore;
 import io.vaultdr.vault.Login.Intent;
 import io.vaultdr.vault.ServerChecks;
 import io.vaultdr.vault.ServerChecks.Expected;
@@ -35,6 +37,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The checks by which a function finds out what is wrong with the things that it uses. They run at the same time and
@@ -139,9 +142,9 @@ final class DiagnosticChecks {
         });
     }
 
-    /** Every snapshot bucket that this account may read. */
-    DiagnosticChecks buckets() {
-        adapters.snapshotStores().forEach(this::bucket);
+    /** Each of {@code buckets}. */
+    DiagnosticChecks buckets(List<VaultSettings.Bucket> buckets) {
+        buckets.forEach(it -> bucket(adapters.snapshots(it)));
         return this;
     }
 
@@ -154,6 +157,31 @@ final class DiagnosticChecks {
                         .findFirst()
                         .map(id -> "readable, the newest is " + id)
                         .orElse("readable, and empty"));
+    }
+
+    /** Every snapshot bucket, and whether an upload can begin there. */
+    DiagnosticChecks uploads() {
+        String key = Manifest.archiveKey(Manifest.id(vault.vault(), adapters.clock().instant(), Duration.ofMinutes(1)),
+                "doctor");
+        for (SnapshotStore store : adapters.snapshotStores()) {
+            bucket(store).check(Check.BUCKET, "uploads to " + store.region(), () -> {
+                store.begin(key).abort();
+                return "an upload with the bucket's key can begin (it was aborted)";
+            });
+        }
+        return this;
+    }
+
+    /** Whether DR could take over, while home serves: one check for each thing that it lacks. */
+    DiagnosticChecks readiness() {
+        String target = adapters.dr().address().toString();
+        return adapters.readiness().filter(_ -> serving() == Side.HOME).map(it -> all(Check.READINESS, target, () -> {
+            Readiness seen = it.check(adapters.ledger().state());
+            List<Check> failed = Stream.concat(seen.missing().stream(), seen.warnings().stream())
+                    .map(lack -> Check.failed(Check.READINESS, target, lack, "See docs/runbooks/dr-not-ready.md"))
+                    .toList();
+            return failed.isEmpty() ? List.of(Check.ok(Check.READINESS, target, "could take over")) : failed;
+        })).orElse(this);
     }
 
     /** The KMS key that opens the snapshots, where it is one. */

@@ -35,11 +35,10 @@ public final class DrillHandler extends FunctionHandler {
     }
 
     private static Drill drill(Adapters adapters, DrillSettings settings) {
-        VaultSettings vault = adapters.vault();
         // The last bucket is the one whose snapshots are proven.
-        VaultSettings.Bucket bucket = vault.buckets().getLast();
-        Optional<VaultSettings.Failover> failover = vault.failover();
-        return new Drill(vault, settings,
+        VaultSettings.Bucket bucket = adapters.vault().buckets().getLast();
+        Optional<VaultSettings.Failover> failover = adapters.vault().failover();
+        return new Drill(adapters.vault(), settings,
                 new Drill.Ports(failover.map(_ -> adapters.ledger()),
                         failover.map(_ -> new StepFunctionsDryRuns(adapters.aws().stepFunctions(adapters.dr().region()),
                                 adapters.executions())),

@@ -1,11 +1,9 @@
 package io.vaultdr.handler;
 
 import io.vaultdr.aws.Adapters;
-import io.vaultdr.aws.S3FlagBucket;
 import io.vaultdr.model.Check;
 import io.vaultdr.model.Side;
 import io.vaultdr.promotion.QuarantineMark;
-import io.vaultdr.runtime.VaultSettings.Flag;
 import io.vaultdr.workflow.Fence;
 
 import java.util.List;
@@ -23,13 +21,10 @@ public final class FenceHandler extends FunctionHandler {
 
     /** A mark lies beside each traffic flag that is an object. */
     private static List<QuarantineMark> marks(Adapters adapters) {
-        return adapters.vault()
-                .traffic()
+        return adapters.flags()
                 .stream()
-                .flatMap(traffic -> traffic.flags().stream())
-                .filter(Flag.InBucket.class::isInstance)
-                .map(Flag.InBucket.class::cast)
-                .<QuarantineMark>map(flag -> new S3FlagBucket(adapters.aws().s3(flag.region()), flag))
+                .filter(QuarantineMark.class::isInstance)
+                .map(QuarantineMark.class::cast)
                 .toList();
     }
 

@@ -3,6 +3,7 @@ package io.vaultdr.handler;
 import io.vaultdr.aws.Adapters;
 import io.vaultdr.aws.KmsSealKeys;
 import io.vaultdr.backup.Freshness;
+import io.vaultdr.backup.MissingCopies.CopyRules;
 import io.vaultdr.runtime.Event;
 import io.vaultdr.runtime.ProofSettings;
 import io.vaultdr.runtime.RetentionSettings;
@@ -28,11 +29,14 @@ public final class FreshnessCheckHandler extends FunctionHandler {
                 new Freshness.Watched(adapters.snapshotStores(), adapters.proofs(),
                         seal.filter(it -> it.type().equals("awskms")).map(it -> key(adapters, it.key())),
                         adapters.vault().snapshotEvery(),
-                        TakeSnapshotHandler.copied(adapters.vault(), settings.find(RetentionSettings.class))),
+                        CopyRules.of(adapters.vault(), settings.find(RetentionSettings.class))),
                 adapters::serving, adapters.clock(), adapters.metrics());
         // It changes nothing, so its dry run is a run.
         return new LambdaFunction<>(Event.Nothing.class, (_, _) -> freshness.check(),
-                call -> new DiagnosticChecks(adapters).ledger().buckets().key(seal).dryRun(call, freshness::check));
+                call -> new DiagnosticChecks(adapters).ledger()
+                        .buckets(adapters.vault().seen())
+                        .key(seal)
+                        .dryRun(call, freshness::check));
     }
 
     private static Supplier<SealKeys.State> key(Adapters adapters, String arn) {

@@ -2,32 +2,24 @@ package io.vaultdr.handler;
 
 import io.vaultdr.aws.Adapters;
 import io.vaultdr.aws.SecretsManagerLogins;
-import io.vaultdr.aws.SecretsManagerSecret;
 import io.vaultdr.cluster.InitializeCluster;
-import io.vaultdr.cluster.StoredSecret;
 import io.vaultdr.model.Check;
 import io.vaultdr.model.Side;
 import io.vaultdr.runtime.Event;
-import io.vaultdr.runtime.Parallel;
 import io.vaultdr.runtime.ProofSettings;
 import io.vaultdr.runtime.Settings;
 import io.vaultdr.runtime.VaultSettings;
 import io.vaultdr.setup.VaultSetup;
 import io.vaultdr.vault.Login.Intent;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * {@code initialize-cluster} initialises home's cluster once, if the CDK app made it, and then reports what differs
  * from its setup ({@link InitializeCluster}). It runs every five minutes, in home's region only.
  */
 public final class InitializeClusterHandler extends FunctionHandler {
-    /** Delivery takes up to 30 s; the rest is for stopping and starting the server. */
-    private static final Duration WIPE = Duration.ofSeconds(90);
-
     public InitializeClusterHandler() {
         super(function(Adapters.ofEnvironment(),
                 Settings.ofEnvironment().find(ProofSettings.class).map(ProofSettings::recover).orElse(List.of())));
@@ -39,12 +31,12 @@ public final class InitializeClusterHandler extends FunctionHandler {
         InitializeCluster cluster = new InitializeCluster(vault,
                 new VaultSetup(recover, true, Optional.empty(), made.breakGlass()),
                 new InitializeCluster.Ports(adapters.leaders(), adapters.vaultClients(), adapters.login(),
-                        () -> wipe(adapters, made.wipeDocument()),
-                        secret(adapters, adapters.region(), made.initialisation()),
+                        () -> adapters.nodeCommands().wipe(vault, made.wipeDocument()),
+                        adapters.secret(adapters.region(), made.initialisation()),
                         vault.sides()
                                 .stream()
                                 .map(vault::cluster)
-                                .map(it -> secret(adapters, it.region(), made.recoveryKeys()))
+                                .map(it -> adapters.secret(it.region(), made.recoveryKeys()))
                                 .toList(),
                         SecretsManagerLogins.of(adapters.aws(), vault), adapters.pager()),
                 adapters.metrics(), adapters.clock());
@@ -56,19 +48,4 @@ public final class InitializeClusterHandler extends FunctionHandler {
                 .dryRun(adapters.metrics(), call -> cluster.run(true, call.deadline()));
     }
 
-    private static String wipe(Adapters adapters, String document) {
-        VaultSettings vault = adapters.vault();
-        // At the same time, so that no wiped node joins one that still has the data.
-        return Parallel
-                .each(vault.sides().stream().filter(side -> side != Side.DR).toList(),
-                        side -> adapters.nodeCommands().run(vault.cluster(side), document, WIPE))
-                .stream()
-                .flatMap(List::stream)
-                .map(run -> run.instance() + " " + run.detail())
-                .collect(Collectors.joining(", "));
-    }
-
-    private static StoredSecret secret(Adapters adapters, String region, String name) {
-        return new SecretsManagerSecret(region, adapters.aws().secretsManager(region), name);
-    }
 }

@@ -39,4 +39,9 @@ record Invocation(ScheduledEvent event, Context context) {
     Deadline deadline(Duration reserve) {
         return Deadline.of(Clock.systemUTC(), context::getRemainingTimeInMillis, reserve);
     }
+
+    /** An id that sorts after the ids of earlier invocations. */
+    String sortableId() {
+        return "%019d-%s".formatted(System.currentTimeMillis(), context.getAwsRequestId());
+    }
 }

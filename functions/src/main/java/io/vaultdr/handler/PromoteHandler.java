@@ -1,16 +1,13 @@
 package io.vaultdr.handler;
 
 import io.vaultdr.aws.Adapters;
-import io.vaultdr.aws.SsmCommands;
 import io.vaultdr.model.Check;
 import io.vaultdr.model.Side;
 import io.vaultdr.promotion.PilotLight;
 import io.vaultdr.promotion.SnapshotPromotion;
 import io.vaultdr.runtime.VaultSettings;
-import io.vaultdr.snapshot.NodeConfiguration;
 import io.vaultdr.workflow.Promote;
 
-import java.time.Duration;
 import java.util.Optional;
 
 /** {@code promote}, a step of a failover, restores the newest good snapshot into the DR cluster ({@link Promote}). */
@@ -25,7 +22,7 @@ public final class PromoteHandler extends FunctionHandler {
                 _ -> new Promote(adapters.ledger(), adapters.drCatalog(), adapters.drProofs(), pilotLight(adapters),
                         new SnapshotPromotion(adapters.dr(), SnapshotPromotion.Documents.of(failover),
                                 adapters.vaultClients(), adapters.nodeCommands()),
-                        failover, () -> readStandby(adapters), adapters.scratch()),
+                        failover, adapters::readStandby, adapters.scratch()),
                 _ -> new DiagnosticChecks(adapters).ledger()
                         .servers(Side.DR)
                         .bucket(adapters.drCatalog())
@@ -40,11 +37,4 @@ public final class PromoteHandler extends FunctionHandler {
                 : Optional.empty();
     }
 
-    /** Reads how the DR server is configured, and keeps it for the vantage, which checks it every minute. */
-    private static NodeConfiguration readStandby(Adapters adapters) {
-        NodeConfiguration read = new SsmCommands(adapters.aws()::ssm, adapters.clock()).read(adapters.dr(),
-                adapters.failover().configurationDocument(), Duration.ofSeconds(90));
-        adapters.evidence().put(read, adapters.clock().instant());
-        return read;
-    }
 }

@@ -4,7 +4,6 @@ import io.vaultdr.aws.Adapters;
 import io.vaultdr.aws.S3Proofs;
 import io.vaultdr.proof.ProofRequest;
 import io.vaultdr.proof.ProofRun;
-import io.vaultdr.proof.Prover;
 import io.vaultdr.vault.Login.Intent;
 
 import org.slf4j.Logger;
@@ -38,12 +37,7 @@ public final class ProveSnapshotHandler extends FunctionHandler {
         Adapters adapters = host.adapters();
         S3Proofs proofs = new S3Proofs(adapters.aws(), host.settings().bucket(), adapters.clock());
         return new ProofRun(adapters.vault().vault(), host.settings(), host.store(), proofs, proofs,
-                prover(host, entered), adapters.metrics(), host.sizes());
+                host.prover(entered), adapters.metrics(), host.sizes());
     }
 
-    /** Proves snapshots on {@code host}. */
-    public static Prover prover(RestoreHost host, Consumer<String> entered) {
-        return new Prover(host.adapters().vault().vault(), host.settings(), host.restore(entered),
-                host.adapters().login(), host.versions());
-    }
 }

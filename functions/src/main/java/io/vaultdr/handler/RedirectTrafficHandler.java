@@ -1,17 +1,12 @@
 package io.vaultdr.handler;
 
 import io.vaultdr.aws.Adapters;
-import io.vaultdr.aws.CloudWatchTrafficFlag;
 import io.vaultdr.aws.Route53Records;
-import io.vaultdr.aws.S3FlagBucket;
 import io.vaultdr.model.Check;
 import io.vaultdr.runtime.VaultSettings;
-import io.vaultdr.runtime.VaultSettings.Flag;
-import io.vaultdr.traffic.TrafficFlag;
 import io.vaultdr.traffic.WeightedRecords;
 import io.vaultdr.workflow.RedirectTraffic;
 
-import java.util.List;
 import java.util.Optional;
 
 /** {@code redirect-traffic}, a step of a failover, sends clients to the DR cluster ({@link RedirectTraffic}). */
@@ -21,20 +16,8 @@ public final class RedirectTrafficHandler extends FunctionHandler {
     }
 
     private static LambdaFunction<?> function(Adapters adapters) {
-        return LambdaFunction.step(adapters, _ -> new RedirectTraffic(adapters.ledger(), flags(adapters),
+        return LambdaFunction.step(adapters, _ -> new RedirectTraffic(adapters.ledger(), adapters.flags(),
                 records(adapters), adapters.pager(), adapters.clock()), _ -> checks(adapters));
-    }
-
-    private static List<TrafficFlag> flags(Adapters adapters) {
-        return adapters.vault()
-                .traffic()
-                .stream()
-                .flatMap(traffic -> traffic.flags().stream())
-                .map(flag -> switch (flag) {
-                    case Flag.InBucket it -> new S3FlagBucket(adapters.aws().s3(it.region()), it);
-                    case Flag.InMetric it -> new CloudWatchTrafficFlag(adapters.aws().cloudWatch(it.region()), it);
-                })
-                .toList();
     }
 
     private static Optional<WeightedRecords> records(Adapters adapters) {
@@ -43,8 +26,9 @@ public final class RedirectTrafficHandler extends FunctionHandler {
 
     private static DiagnosticChecks checks(Adapters adapters) {
         DiagnosticChecks checks = new DiagnosticChecks(adapters).ledger().pages();
-        flags(adapters).forEach(flag -> checks.check(Check.FLAG, flag.place(),
-                () -> flag.raised() ? "raised: clients go to DR" : "not raised"));
+        adapters.flags()
+                .forEach(flag -> checks.check(Check.FLAG, flag.place(),
+                        () -> flag.raised() ? "raised: clients go to DR" : "not raised"));
         records(adapters).ifPresent(records -> checks.check(Check.WEIGHTS,
                 adapters.vault().traffic().map(VaultSettings.Traffic::recordName).orElse(""), () -> {
                     var weights = records.read();

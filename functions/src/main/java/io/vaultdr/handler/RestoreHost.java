@@ -7,6 +7,7 @@ import io.vaultdr.aws.SecretValues;
 import io.vaultdr.model.Check;
 import io.vaultdr.model.Failure;
 import io.vaultdr.proof.ProofRun;
+import io.vaultdr.proof.Prover;
 import io.vaultdr.recovery.IsolatedRestore;
 import io.vaultdr.runtime.ProofSettings;
 import io.vaultdr.runtime.Settings;
@@ -144,5 +145,10 @@ public final class RestoreHost {
         } catch (IOException e) {
             throw new Failure.Retryable("measure the scratch space in " + scratch, e.toString(), "Make it writable", e);
         }
+    }
+
+    /** Proves snapshots here, and calls {@code entered} with the name of each stage when that begins. */
+    public Prover prover(Consumer<String> entered) {
+        return new Prover(adapters().vault().vault(), settings(), restore(entered), adapters().login(), versions());
     }
 }

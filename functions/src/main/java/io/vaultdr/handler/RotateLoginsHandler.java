@@ -37,7 +37,9 @@ public final class RotateLoginsHandler extends FunctionHandler {
                         .toList(),
                 adapters.clock(), adapters.metrics());
         return new LambdaFunction<>(Event.Nothing.class, (_, _) -> rotation.run(false),
-                _ -> new DiagnosticChecks(adapters).ledger().servers(side, Intent.ROTATE).buckets())
+                _ -> new DiagnosticChecks(adapters).ledger()
+                        .servers(side, Intent.ROTATE)
+                        .buckets(adapters.vault().seen()))
                 .dryRun(adapters.metrics(), _ -> rotation.run(true));
     }
 }

@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -28,6 +29,14 @@ public final class Parallel {
     private static final Logger LOG = LoggerFactory.getLogger(Parallel.class);
 
     private Parallel() {}
+
+    /** Does {@code work} for each in parallel, and waits for all. */
+    public static <T> void run(List<? extends T> all, Consumer<T> work) {
+        each(all, one -> {
+            work.accept(one);
+            return one;
+        });
+    }
 
     /** Applies {@code ask} to each in parallel. The answers are in the same order. */
     public static <T, R> List<R> each(List<? extends T> all, Function<T, R> ask) {

@@ -14,6 +14,7 @@ import io.vaultdr.model.Failure;
 import io.vaultdr.model.VaultId;
 import io.vaultdr.proof.ProofRequest;
 import io.vaultdr.recovery.SecretRecovery;
+import io.vaultdr.retention.RetentionRequest;
 import io.vaultdr.runtime.Event;
 import io.vaultdr.testing.LambdaEvents;
 import io.vaultdr.workflow.ControlInput;
@@ -43,7 +44,7 @@ class EventsTest {
     private static final Map<String, Class<?>> DETAILS = Map.of("control", ControlInput.class, "heal-control",
             ControlInput.class, "recover", Recover.Request.class, "drill", DrillInput.class, "drill-cluster",
             DrillInput.class, "prove-snapshot", ProofRequest.Detail.class, "restore-secret",
-            SecretRecovery.Request.class, "retention", RetentionHandler.Input.class, "retire-peer",
+            SecretRecovery.Request.class, "retention", RetentionRequest.class, "retire-peer",
             RetirePeerHandler.Input.class);
 
     private static final Pattern PRINTED = Pattern.compile(
