@@ -2,7 +2,6 @@ package io.vaultdr.cli;
 
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
-import static java.util.stream.Collectors.mapping;
 
 import io.vaultdr.infra.check.CopyAccount;
 import io.vaultdr.infra.check.Cost;
@@ -20,11 +19,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** {@code config check}. */
 @Command(
@@ -68,12 +69,12 @@ final class ConfigCheckCommand extends BaseCommand {
                         "\nThe regions of " + vault.id() + " while home leads; times are estimated from distances", "",
                         Latency.of(vault)));
         list("\nRaise these quotas first, if the AWS account is new", "", Quotas.of(config));
-        paths("\nNetwork paths that must be open, by function", "", NetworkPaths.of(config));
+        paths("\nNetwork paths that must be open, by network", "", NetworkPaths.of(config));
         CopyAccount.of(config)
                 .forEach(copy -> list("\nAccount " + copy.account() + " needs, for the copy of " + copy.vault(), "",
                         copy.needs()));
         Cost cost = Cost.of(config);
-        list("\nAbout " + dollars(cost.total()) + " a month, without your servers, storage and data transfer", "",
+        list("\nAbout " + dollars(cost.total()) + " a month, without your own servers, storage and data transfer", "",
                 cost.items());
         for (NextStage stage : NextStage.of(config)) {
             say("\nThe next stage of " + stage.vault() + ": " + lowerCase(stage.next()));
@@ -97,16 +98,23 @@ final class ConfigCheckCommand extends BaseCommand {
         }
     }
 
+    /** Routes are opened for a network, so each destination is printed once for it, whoever needs it. */
     private void paths(String title, String indent, List<NetworkPath> paths) {
-        Map<String, Map<String, String>> byFunction = paths.stream()
-                .collect(groupingBy(path -> path.function() + " in " + path.region() + " (" + path.vpc() + ")",
-                        LinkedHashMap::new, groupingBy(NetworkPath::way, LinkedHashMap::new,
-                                mapping(path -> path.to() + ":" + path.port(), joining(", ")))));
-        list(title, indent, byFunction.entrySet()
-                .stream()
-                .flatMap(function -> Stream.concat(Stream.of(function.getKey()),
-                        function.getValue().entrySet().stream().map(it -> "  " + it.getValue() + "  " + it.getKey())))
-                .toList());
+        List<String> lines = new ArrayList<>();
+        grouped(paths, path -> path.region() + " (" + path.vpc() + ")").forEach((network, from) -> {
+            lines.add(network + ", for " + distinct(from, NetworkPath::function));
+            grouped(from, NetworkPath::way).forEach(
+                    (way, to) -> lines.add("  " + distinct(to, path -> path.to() + ":" + path.port()) + "  " + way));
+        });
+        list(title, indent, lines);
+    }
+
+    private static Map<String, List<NetworkPath>> grouped(List<NetworkPath> paths, Function<NetworkPath, String> key) {
+        return paths.stream().collect(groupingBy(key, LinkedHashMap::new, Collectors.toList()));
+    }
+
+    private static String distinct(List<NetworkPath> paths, Function<NetworkPath, String> part) {
+        return paths.stream().map(part).distinct().collect(joining(", "));
     }
 
     static String lowerCase(Enum<?> value) {

@@ -20,9 +20,17 @@ class ConfigCheckCommandTest {
     void aGoodOneTellsPathsCostAndTheNextStage(String example, String next) {
         Run run = Run.of("config", "check", EXAMPLES + example + ".yaml");
         assertAll(() -> assertEquals(ExitCode.OK, run.exit(), run.out()),
-                () -> assertTrue(run.out().contains("vault-dr-payments-take-snapshot in "), run.out()),
+                () -> assertTrue(run.out().contains("), for vault-dr-payments-take-snapshot"), run.out()),
                 () -> assertTrue(run.out().contains("USD a month"), run.out()),
                 () -> assertTrue(run.out().contains("The next stage of payments: " + next), run.out()));
+    }
+
+    @Test
+    void namesEachPathBetweenRegionsOnceForItsNetwork() {
+        Run run = Run.of("config", "check", EXAMPLES + "active-active.yaml");
+        assertEquals(3, run.out().lines().filter(line -> line.contains("vault.eu-north-1.example.com:8200")).count(),
+                run.out());
+        assertEquals(3, run.out().lines().filter(line -> line.contains("for Raft")).count(), run.out());
     }
 
     @Test

@@ -107,7 +107,8 @@ public final class NetworkPaths {
         Set<URI> all = new TreeSet<>(cluster.nodes());
         all.add(cluster.address());
         String vpc = cluster.network().vpc();
-        String letIn = cluster.made().isPresent() ? "its address range in cluster.functions of " + cluster.region()
+        String letIn = cluster.made().isPresent()
+                ? "the functions' address range in cluster.functions of " + cluster.region()
                 : vpc.equals(source.vpc()) ? "a rule in the servers' security group for the function's"
                 : "a rule in the servers' security group for the function's addresses";
         String way = vpc.equals(source.vpc())
