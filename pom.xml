@@ -306,6 +306,9 @@
               <CDK_VALIDATION>false</CDK_VALIDATION>
               <!-- Empty is unset: what Python compiles it keeps, in the project's own environment. -->
               <PYTHONDONTWRITEBYTECODE/>
+              <!-- Servers and the CDK live for seconds here. With more memory they collect less garbage. -->
+              <GOGC>400</GOGC>
+              <NODE_OPTIONS>--max-semi-space-size=64</NODE_OPTIONS>
             </environmentVariables>
           </configuration>
         </plugin>

@@ -7,6 +7,7 @@ A call hands its arguments, environment, directory and standard streams over. A 
 forked with everything loaded, runs the same main as the aws command, and tells its exit code.
 """
 
+import gc
 import json
 import os
 import signal
@@ -52,6 +53,8 @@ def serve(path):
     # What a first call loads; asks nobody.
     awscli.clidriver.create_clidriver().main(["secretsmanager", "get-secret-value", "--generate-cli-skeleton"])
     sys.stdout.flush()
+    # A child ends after one call. A search for garbage would copy all of its memory first.
+    gc.disable()
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)
     with socket.socket(socket.AF_UNIX) as server:
         server.bind(path + "~")

@@ -18,6 +18,7 @@ Step Functions: where MOTO_PORT says who answers the Lambda tasks, executions ru
 them run after a call of its own API.
 """
 
+import gc
 import os
 import sys
 import threading
@@ -64,4 +65,6 @@ if "MOTO_PORT" in os.environ:
     moto.core.config.default_user_config["stepfunctions"]["execute_state_machine"] = True
 
 if __name__ == "__main__":
+    # Most of moto's objects stay for good, and Python would search them for garbage again and again.
+    gc.set_threshold(50_000)
     sys.exit(moto.server.main())
