@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -38,8 +39,11 @@ import java.util.zip.CRC32;
 final class Transfer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Transfer.class);
 
-    /** S3 takes 10,000 parts: 78 GiB, more than a function's disk can hold. */
+    /** The size of the first parts, so that a small archive is sent over several connections too. */
     static final int PART = 8 * 1024 * 1024;
+
+    /** The size of the others. Each call of the SDK costs a new JVM as much as some MiB of content. */
+    static final int LARGE_PART = 6 * PART;
 
     private static final int BLOCK = 128 * 1024;
 
@@ -135,22 +139,24 @@ final class Transfer implements AutoCloseable {
         CRC32 checksum = new CRC32();
         byte[] block = new byte[BLOCK];
         long length = 0;
+        long start = 0;
         try {
             for (int count = stream.readNBytes(block, 0, BLOCK); count > 0; count = stream.readNBytes(block, 0,
                     BLOCK)) {
                 if (deadline.passed()) {
                     throw outOfTime("read a snapshot");
                 }
-                write(block, count);
+                write(ByteBuffer.wrap(block, 0, count), length);
                 sha256.update(block, 0, count);
                 checksum.update(block, 0, count);
                 length += count;
-                if (length % PART == 0) {
-                    parts.add(part(length - PART, length, checksum));
+                if (length - start == (parts.size() < PARTS_AT_ONCE ? PART : LARGE_PART)) {
+                    parts.add(part(start, length, checksum));
+                    start = length;
                 }
             }
-            if (length % PART != 0) {
-                parts.add(part(length - length % PART, length, checksum));
+            if (length > start) {
+                parts.add(part(start, length, checksum));
             }
             return parts;
         } catch (IOException e) {
@@ -170,17 +176,19 @@ final class Transfer implements AutoCloseable {
         return new Uploads.Content(end - start, value, () -> new BufferedInputStream(new Slice(start, end), BLOCK));
     }
 
-    private void write(byte[] block, int count) {
-        synchronized (file) {
-            try {
-                file.seek(written);
-                file.write(block, 0, count);
-                written += count;
-                file.notifyAll();
-            } catch (IOException e) {
-                throw new Failure.Terminal("write a snapshot to disk", e.toString(),
-                        "If the disk is full, raise the function's ephemeral storage (snapshots.largest)", e);
+    /** Writes outside of the lock, so that the check reads on meanwhile. */
+    private void write(ByteBuffer block, long position) {
+        try {
+            while (block.hasRemaining()) {
+                file.getChannel().write(block, position + block.position());
             }
+        } catch (IOException e) {
+            throw new Failure.Terminal("write a snapshot to disk", e.toString(),
+                    "If the disk is full, raise the function's ephemeral storage (snapshots.largest)", e);
+        }
+        synchronized (file) {
+            written = position + block.limit();
+            file.notifyAll();
         }
     }
 

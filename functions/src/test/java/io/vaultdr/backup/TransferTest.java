@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 
 class TransferTest {
     private static final Clock CLOCK = Clock.systemUTC();
@@ -46,16 +47,22 @@ class TransferTest {
     private Path directory = Path.of("unset");
 
     @ParameterizedTest
-    @ValueSource(ints = {1, Transfer.PART - 1, Transfer.PART, Transfer.PART + 1, 2 * Transfer.PART + 77_777})
+    @ValueSource(
+        ints = {
+                1,
+                Transfer.PART - 1,
+                Transfer.PART,
+                Transfer.PART + 1,
+                3 * Transfer.PART + Transfer.LARGE_PART + 77_777})
     void bucketsGetEveryByteWithTheChecksumsOfWhatCame(int size) {
         byte[] came = new byte[size];
         new Random(size).nextBytes(came);
+        int[] starts = IntStream.of(0, 8, 16, 24, 72, 120).map(mib -> mib << 20).toArray();
         UploadsInMemory comparing = new UploadsInMemory() {
             @Override
             Part put(int number, Content content) {
-                int from = (number - 1) * Transfer.PART;
                 Content expected = PartInMemory
-                        .of(Arrays.copyOfRange(came, from, Math.min(size, from + Transfer.PART)));
+                        .of(Arrays.copyOfRange(came, starts[number - 1], Math.min(size, starts[number])));
                 assertEquals(expected.crc32(), content.crc32(), "part " + number);
                 assertEquals(expected.length(), content.length(), "part " + number);
                 return super.put(number, content);
