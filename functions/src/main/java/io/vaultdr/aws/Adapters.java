@@ -14,6 +14,7 @@ import io.vaultdr.model.Failure;
 import io.vaultdr.model.Side;
 import io.vaultdr.promotion.Capacity;
 import io.vaultdr.promotion.NodeCommands;
+import io.vaultdr.promotion.QuarantineMark;
 import io.vaultdr.runtime.Settings;
 import io.vaultdr.runtime.VaultMetrics;
 import io.vaultdr.runtime.VaultSettings;
@@ -63,6 +64,20 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
     /** For the vault that this Lambda function was deployed for. */
     public static Adapters ofEnvironment() {
         return of(Settings.ofEnvironment(), AwsClients.ofEnvironment());
+    }
+
+    /**
+     * The vault {@code name} among those that are probed from {@code region}.
+     *
+     * @throws Failure.Terminal if it isn't among them
+     */
+    public static Adapters named(String name, List<Adapters> probed, String region) {
+        return probed.stream()
+                .filter(it -> it.vault().vault().value().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new Failure.Terminal("check vault " + name,
+                        "it isn't among those that are probed from " + region,
+                        "Deploy the Vantage stack of " + region + " again"));
     }
 
     /** The system's clock. */
@@ -210,6 +225,17 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
             case Flag.InBucket it -> new S3FlagBucket(aws.s3(it.region()), it);
             case Flag.InMetric it -> new CloudWatchTrafficFlag(aws.cloudWatch(it.region()), it);
         }).toList();
+    }
+
+    /** The marks that keep home's servers stopped. One lies beside each traffic flag that is an object. */
+    public List<QuarantineMark> quarantineMarks() {
+        return vault.traffic()
+                .stream()
+                .flatMap(traffic -> traffic.flags().stream())
+                .filter(Flag.InBucket.class::isInstance)
+                .map(Flag.InBucket.class::cast)
+                .<QuarantineMark>map(flag -> new S3FlagBucket(aws.s3(flag.region()), flag))
+                .toList();
     }
 
     /** A secret of Secrets Manager in the region {@code at}. */

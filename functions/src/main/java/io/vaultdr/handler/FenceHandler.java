@@ -3,10 +3,7 @@ package io.vaultdr.handler;
 import io.vaultdr.aws.Adapters;
 import io.vaultdr.model.Check;
 import io.vaultdr.model.Side;
-import io.vaultdr.promotion.QuarantineMark;
 import io.vaultdr.workflow.Fence;
-
-import java.util.List;
 
 /** {@code fence}, a step of a failover, keeps home's servers from serving ({@link Fence}). */
 public final class FenceHandler extends FunctionHandler {
@@ -15,24 +12,15 @@ public final class FenceHandler extends FunctionHandler {
     }
 
     private static LambdaFunction<?> function(Adapters adapters) {
-        return LambdaFunction.step(adapters, _ -> new Fence(adapters.vault(), adapters.nodeCommands(), marks(adapters),
-                adapters.leaders(), adapters.capacityOf(Side.HOME)), _ -> checks(adapters));
-    }
-
-    /** A mark lies beside each traffic flag that is an object. */
-    private static List<QuarantineMark> marks(Adapters adapters) {
-        return adapters.flags()
-                .stream()
-                .filter(QuarantineMark.class::isInstance)
-                .map(QuarantineMark.class::cast)
-                .toList();
+        return LambdaFunction.step(adapters, _ -> new Fence(adapters.vault(), adapters.nodeCommands(),
+                adapters.quarantineMarks(), adapters.leaders(), adapters.capacityOf(Side.HOME)), _ -> checks(adapters));
     }
 
     private static DiagnosticChecks checks(Adapters adapters) {
         DiagnosticChecks checks = new DiagnosticChecks(adapters).ledger()
                 .servers(Side.HOME)
                 .skip(Check.DOCUMENT, adapters.failover().stopDocument(), "running it stops home's servers");
-        marks(adapters)
+        adapters.quarantineMarks()
                 .forEach(mark -> checks.skip("quarantine mark", mark.place(), "a mark keeps home's servers stopped"));
         return checks;
     }

@@ -47,5 +47,4 @@ public final class InitializeClusterHandler extends FunctionHandler {
                         .skip("recovery keys", made.recoveryKeys(), "writing there replaces them"))
                 .dryRun(adapters.metrics(), call -> cluster.run(true, call.deadline()));
     }
-
 }

@@ -38,7 +38,8 @@ public final class ProbeHandler extends FunctionHandler {
             Parallel.run(vaults, it -> probing.computeIfAbsent(it, ProbeHandler::probing).run(claimant, until));
             return Map.of();
         }, call -> {
-            Adapters vault = Adapters.of(settings.vault(String.valueOf(call.asked().detail().get("vault"))), aws);
+            String name = String.valueOf(call.asked().detail().get("vault"));
+            Adapters vault = Adapters.named(name, vaults, settings.region());
             return new DiagnosticChecks(vault).ledger().servers(Side.HOME).servers(Side.DR).readiness();
         });
     }

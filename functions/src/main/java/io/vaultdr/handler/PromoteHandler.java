@@ -36,5 +36,4 @@ public final class PromoteHandler extends FunctionHandler {
                 ? Optional.of(new PilotLight(adapters.dr(), adapters.capacity(), adapters.leaders()))
                 : Optional.empty();
     }
-
 }

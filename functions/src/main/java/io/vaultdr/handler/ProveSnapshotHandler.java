@@ -39,5 +39,4 @@ public final class ProveSnapshotHandler extends FunctionHandler {
         return new ProofRun(adapters.vault().vault(), host.settings(), host.store(), proofs, proofs,
                 host.prover(entered), adapters.metrics(), host.sizes());
     }
-
 }

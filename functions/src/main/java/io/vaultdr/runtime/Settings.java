@@ -86,18 +86,4 @@ public record Settings(String region, Path directory) {
             throw new UncheckedIOException(e);
         }
     }
-
-    /**
-     * The settings of the vault {@code name} among {@link #vaults}.
-     *
-     * @throws Failure.Terminal if it isn't among them
-     */
-    public Settings vault(String name) {
-        return vaults().stream()
-                .filter(it -> it.read(VaultSettings.class).vault().value().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new Failure.Terminal("check vault " + name,
-                        "it isn't among those that are probed from " + region,
-                        "Deploy the Vantage stack of " + region + " again"));
-    }
 }
