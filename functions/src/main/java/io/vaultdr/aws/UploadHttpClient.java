@@ -16,6 +16,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.ProtocolException;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,9 @@ import javax.net.ssl.SSLSocketFactory;
  */
 final class UploadHttpClient implements SdkHttpClient {
     private static final long LARGE = 1024 * 1024;
-    private static final int PIECE = 128 * 1024;
+
+    /** With what TLS adds, a piece fits into one batch of a {@link BatchingSocket}. */
+    private static final int PIECE = 240 * 1024;
     private static final String LENGTH = "Content-Length";
 
     private final SdkHttpClient others;
@@ -81,7 +84,13 @@ final class UploadHttpClient implements SdkHttpClient {
      * the connection is dead, TCP ends that write after a quarter of an hour.
      */
     private static SSLSocketFactory closedAtOnce(SSLSocketFactory sockets) {
-        return new PreparedSockets(sockets, socket -> socket.setSoLinger(true, 0));
+        return new PreparedSockets(sockets, socket -> socket.setSoLinger(true, 0)) {
+            /** {@code HttpsURLConnection} connects a plain socket, and then has this factory put TLS on top. */
+            @Override
+            public Socket createSocket() {
+                return new BatchingSocket();
+            }
+        };
     }
 
     private final class Upload implements ExecutableHttpRequest {

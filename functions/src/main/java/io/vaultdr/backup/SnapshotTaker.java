@@ -43,7 +43,7 @@ import java.util.function.Supplier;
  * <ol>
  * <li>Log in to the leader, write a canary with a new nonce, and read the committed index.
  * <li>Read the snapshot into a file at full speed. A slow reader would hold the server's state lock, and block every
- * write if the leader changes meanwhile. Then check the archive while the buckets get its parts.
+ * write if the leader changes meanwhile. The check and the uploads follow behind it.
  * <li>Ask whether the node still leads without a restart, and whether the archive has at least the committed index.
  * Every node answers from its own state, even one that was cut off from the others.
  * <li>Complete the uploads, and write a manifest into each bucket unless there is one with this id. The manifest
@@ -67,7 +67,7 @@ public final class SnapshotTaker {
     private static final Duration ABANDONED = Duration.ofMinutes(20);
 
     static {
-        // Before the first connection to a bucket, since connections are used again for uploads.
+// Before the connections that carry the archive.
         NativeCryptography.prefer();
     }
 
@@ -135,12 +135,14 @@ public final class SnapshotTaker {
         if (lineage.isEmpty()) {
             degraded.add("the ledger could not be read: the snapshot's lineage is unknown");
         }
+        // A new JVM needs as long for its first call of a server as for that of a bucket, so both are made at once.
+        Supplier<VaultClient> first = Parallel.begin(this::leader);
         if (before(id, degraded)) {
             return new Taken.Already(id, degraded);
         }
         for (int attempt = 1;; attempt++) {
             try {
-                return attempt(id, lineage, degraded, deadline);
+                return attempt(attempt == 1 ? first.get() : leader(), id, lineage, degraded, deadline);
             } catch (Failure.Retryable | Failure.OutcomeUnknown e) {
                 if (attempt == ATTEMPTS || deadline.left().compareTo(FINDING) < 0) {
                     throw e;
@@ -176,8 +178,14 @@ public final class SnapshotTaker {
         return there;
     }
 
-    private Taken attempt(String id, Optional<Epoch> lineage, List<String> degraded, Deadline deadline) {
-        VaultClient node = finder.require(vault.cluster(side), FINDING);
+    private VaultClient leader() {
+
+        return finder.require(vault.cluster(side), FINDING);
+    }
+
+    private Taken attempt(VaultClient node, String id, Optional<Epoch> lineage, List<String> degraded,
+            Deadline deadline) {
+
         String nonce = nonces.get();
         try (Login.Session session = login.apply(node)) {
             List<String> noticed = new ArrayList<>(degraded);

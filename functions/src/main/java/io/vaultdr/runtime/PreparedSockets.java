@@ -7,8 +7,8 @@ import java.net.Socket;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
-/** Creates TLS sockets and prepares each before its first use. */
-public final class PreparedSockets extends SSLSocketFactory {
+/** Creates TLS sockets and prepares each before its first use. A subclass may supply the socket below TLS. */
+public class PreparedSockets extends SSLSocketFactory {
     private final SSLSocketFactory sockets;
     private final Preparation preparation;
 

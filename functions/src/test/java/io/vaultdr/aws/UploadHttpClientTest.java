@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.vaultdr.testing.TestTls;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 import software.amazon.awssdk.http.ExecutableHttpRequest;
 import software.amazon.awssdk.http.HttpExecuteRequest;
@@ -28,14 +31,22 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLServerSocket;
+import javax.net.ssl.SSLSocketFactory;
+
 @Timeout(30)
 class UploadHttpClientTest {
-    private static final byte[] BODY = new byte[3 * 1024 * 1024 + 17];
+    /** Whole pieces, and a last TLS record that is long enough to be held back for a batch. */
+    private static final byte[] BODY = new byte[13 * 240 * 1024 + 16_100];
 
+    private final SSLSocketFactory usual = HttpsURLConnection.getDefaultSSLSocketFactory();
     private ServerSocket server;
     private boolean passedOn;
 
@@ -51,6 +62,9 @@ class UploadHttpClientTest {
     };
     private final UploadHttpClient client = new UploadHttpClient(others, Duration.ofSeconds(2), Duration.ofMillis(500));
 
+    private final UploadHttpClient patient = new UploadHttpClient(others, Duration.ofSeconds(2),
+            Duration.ofSeconds(20));
+
     @BeforeEach
     void listen() throws IOException {
         new Random(7).nextBytes(BODY);
@@ -60,6 +74,7 @@ class UploadHttpClientTest {
     @AfterEach
     void stop() throws IOException {
         server.close();
+        HttpsURLConnection.setDefaultSSLSocketFactory(usual);
     }
 
     @Test
@@ -71,6 +86,29 @@ class UploadHttpClientTest {
         assertEquals("thanks", IoUtils.toUtf8String(answer.responseBody().orElseThrow()));
         assertArrayEquals(BODY, got.get());
         assertFalse(passedOn);
+    }
+
+    @Test
+    void sendsTheLastRecordOverTlsBeforeItWaitsForTheAnswer(@TempDir Path directory) throws Exception {
+        listenWith(TestTls.in(directory, "ip:127.0.0.1"));
+        CompletableFuture<byte[]> got = served(true, "200 OK", "ETag: \"e\"", "");
+
+        assertEquals("answered 200", outcome(patient.prepareRequest(request(BODY.length))));
+        assertArrayEquals(BODY, got.get());
+    }
+
+    @Test
+    void refusesACertificateOfAnotherName(@TempDir Path directory) throws Exception {
+        listenWith(TestTls.in(directory, "other.example.com"));
+        var _ = served(true, "200 OK", "ETag: \"e\"", "");
+
+        assertThrows(SSLHandshakeException.class, () -> patient.prepareRequest(request(BODY.length)).call());
+    }
+
+    private void listenWith(TestTls tls) throws Exception {
+        server.close();
+        server = tls.listen();
+        HttpsURLConnection.setDefaultSSLSocketFactory(tls.trust().getSocketFactory());
     }
 
     @Test
@@ -87,7 +125,7 @@ class UploadHttpClientTest {
 
     @Test
     void abortEndsACallThatWaits() throws Exception {
-        var patient = new UploadHttpClient(others, Duration.ofSeconds(2), Duration.ofSeconds(20));
+
         ExecutableHttpRequest call = patient.prepareRequest(request(BODY.length));
         var ended = CompletableFuture.supplyAsync(() -> outcome(call));
         Socket accepted = server.accept();
@@ -114,7 +152,8 @@ class UploadHttpClientTest {
     private HttpExecuteRequest request(int length) {
         return HttpExecuteRequest.builder()
                 .request(SdkHttpRequest.builder()
-                        .uri(URI.create("http://127.0.0.1:" + server.getLocalPort() + "/bucket/key?partNumber=1"))
+                        .uri(URI.create((server instanceof SSLServerSocket ? "https" : "http") + "://127.0.0.1:"
+                                + server.getLocalPort() + "/bucket/key?partNumber=1"))
                         .method(SdkHttpMethod.PUT)
                         .putHeader("Content-Length", Integer.toString(length))
                         .putHeader("Expect", "100-continue")

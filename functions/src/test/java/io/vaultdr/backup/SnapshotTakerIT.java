@@ -39,7 +39,7 @@ class SnapshotTakerIT extends TakerCases {
         assertEquals(ID, manifest.id());
         assertEquals("static", manifest.needs().sealType());
         assertEquals(Map.of("snapshot", "accessor"), manifest.needs().login());
-        assertTrue(manifest.bytes() > Transfer.PART, manifest + " is small");
+        assertTrue(manifest.bytes() > Spool.PART, manifest + " is small");
         for (SnapshotStore store : List.of(home, dr)) {
             assertEquals(List.of(manifest), store.newest(5));
             Archive.Sound sound = assertInstanceOf(Archive.Sound.class, check(store, manifest));

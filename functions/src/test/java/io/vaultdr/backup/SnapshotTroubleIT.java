@@ -219,7 +219,7 @@ class SnapshotTroubleIT extends TakerCases {
 
         assertEquals(List.of(), taken.degraded());
         assertInstanceOf(Archive.Sound.class, check(dr, taken.manifest()));
-        long parts = (taken.bytes() + Transfer.PART - 1) / Transfer.PART;
+        long parts = (taken.bytes() + Spool.PART - 1) / Spool.PART;
         assertEquals(parts + 1, calls.get());
     }
 

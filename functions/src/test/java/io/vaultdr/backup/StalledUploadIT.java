@@ -30,13 +30,12 @@ import software.amazon.awssdk.services.s3.S3Client;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -46,11 +45,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 
 /** A link that dies in the middle of a part: nothing is read any more, and nothing closed. */
 class StalledUploadIT {
@@ -62,22 +57,13 @@ class StalledUploadIT {
 
     @TempDir
     private Path directory = Path.of("unset");
-    private Optional<SSLServerSocket> server = Optional.empty();
+    private Optional<ServerSocket> server = Optional.empty();
 
     @BeforeEach
     void listen() throws IOException, GeneralSecurityException {
         TestTls tls = TestTls.in(directory.resolve("tls"), "ip:127.0.0.1");
-        char[] password = TestTls.PASSWORD.toCharArray();
-        KeyStore store = KeyStore.getInstance(tls.keyStore().toFile(), password);
-        KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-        keys.init(store, password);
-        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(store);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-        HttpsURLConnection.setDefaultSSLSocketFactory(context.getSocketFactory());
-        var listening = (SSLServerSocket) context.getServerSocketFactory()
-                .createServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"));
+        HttpsURLConnection.setDefaultSSLSocketFactory(tls.trust().getSocketFactory());
+        ServerSocket listening = tls.listen();
         // So small that no part fits on the way.
         listening.setReceiveBufferSize(64 * 1024);
         server = Optional.of(listening);
@@ -95,7 +81,7 @@ class StalledUploadIT {
 
     @Test
     void endsWithItsLimitAndHoldsNoOtherBucketUp() {
-        byte[] archive = Archives.sound(3 * Transfer.PART).stored();
+        byte[] archive = Archives.sound(3 * Spool.PART).stored();
         Uploads dead = new Stalled(client());
         UploadsInMemory healthy = new UploadsInMemory();
         Deadline deadline = new Deadline(CLOCK, CLOCK.instant().plusSeconds(40));
@@ -162,7 +148,7 @@ class StalledUploadIT {
         }
     }
 
-    private void stall(SSLServerSocket listening) {
+    private void stall(ServerSocket listening) {
         try {
             while (true) {
                 Socket socket = listening.accept();

@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.RandomAccessFile;
 import java.io.SequenceInputStream;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -47,17 +46,11 @@ class TransferTest {
     private Path directory = Path.of("unset");
 
     @ParameterizedTest
-    @ValueSource(
-        ints = {
-                1,
-                Transfer.PART - 1,
-                Transfer.PART,
-                Transfer.PART + 1,
-                3 * Transfer.PART + Transfer.LARGE_PART + 77_777})
+    @ValueSource(ints = {1, Spool.PART - 1, Spool.PART, Spool.PART + 1, 3 * Spool.PART + Spool.LARGE_PART + 77_777})
     void bucketsGetEveryByteWithTheChecksumsOfWhatCame(int size) {
         byte[] came = new byte[size];
         new Random(size).nextBytes(came);
-        int[] starts = IntStream.of(0, 8, 16, 24, 72, 120).map(mib -> mib << 20).toArray();
+        int[] starts = IntStream.of(0, 8, 16, 24, 56, 88).map(mib -> mib << 20).toArray();
         UploadsInMemory comparing = new UploadsInMemory() {
             @Override
             Part put(int number, Content content) {
@@ -78,7 +71,7 @@ class TransferTest {
 
     @Test
     void abortsUploadsOfADamagedArchive() {
-        byte[] archive = Archives.sound(Transfer.PART).stored();
+        byte[] archive = Archives.sound(Spool.PART).stored();
         archive[archive.length / 2] ^= 1;
         try (Transfer transfer = into(List.of(home, dr))) {
             assertInstanceOf(Archive.Bad.class, transfer.receive(new ByteArrayInputStream(archive)));
@@ -88,8 +81,8 @@ class TransferTest {
     }
 
     @Test
-    void sendsNothingOfAStreamThatBrokeOff() {
-        InputStream broken = new SequenceInputStream(new ByteArrayInputStream(new byte[Transfer.PART + 10]),
+    void abortsTheUploadOfAStreamThatBrokeOff() {
+        InputStream broken = new SequenceInputStream(new ByteArrayInputStream(new byte[Spool.PART + 10]),
                 new InputStream() {
                     @Override
                     public int read() throws IOException {
@@ -100,22 +93,12 @@ class TransferTest {
             Failure failure = assertThrows(Failure.Retryable.class, () -> transfer.receive(broken));
             assertTrue(failure.toString().contains("broke off after"), failure::toString);
         }
-        assertEquals(0, home.archive().length);
-    }
-
-    @Test
-    void saysWhatToRaiseIfTheDiskIsFull() throws IOException {
-        RandomAccessFile full = new RandomAccessFile("/dev/full", "rw");
-        try (Transfer transfer = new Transfer(List.of(home), KEY, full, deadline())) {
-            Failure failure = assertThrows(Failure.Terminal.class,
-                    () -> transfer.receive(new ByteArrayInputStream(new byte[10])));
-            assertTrue(failure.toString().contains("snapshots.largest"), failure::toString);
-        }
+        assertTrue(home.aborted());
     }
 
     @Test
     void sendsAPartAgainThatWasInterruptedAndDisturbsNoOtherBucket() {
-        byte[] archive = Archives.sound(2 * Transfer.PART).stored();
+        byte[] archive = Archives.sound(2 * Spool.PART).stored();
         AtomicBoolean interrupted = new AtomicBoolean();
         UploadsInMemory slow = new UploadsInMemory() {
             @Override
