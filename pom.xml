@@ -60,12 +60,13 @@
     <vaultdr.root>${maven.multiModuleProjectDirectory}</vaultdr.root>
     <!-- The server that tests start, Vault or OpenBao; empty: the environment's OpenBao. -->
     <vaultdr.server/>
-    <surefire.forks>2</surefire.forks>
+    <!-- Each JVM starts its own CDK kernel and its own moto, and compiles the same code again. -->
+    <surefire.forks>1</surefire.forks>
     <!-- The tests that are compiled. ./vault-dr compiles only the servers among them, which rehearsals start too. -->
     <test.sources>**/*.java</test.sources>
     <!-- No test runs long enough to be paid back what the second compiler takes: a third of the time. The young
          generation is large enough for most tests to end before it is collected. -->
-    <surefire.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn256m -Xshare:off -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</surefire.jvm.args>
+    <surefire.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn256m -XX:MetaspaceSize=256m --enable-native-access=ALL-UNNAMED</surefire.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -296,8 +297,6 @@
             <systemPropertyVariables>
               <vaultdr.root>${vaultdr.root}</vaultdr.root>
               <vaultdr.server>${vaultdr.server}</vaultdr.server>
-              <!-- What the JVMs of one run share. -->
-              <vaultdr.run>${maven.build.timestamp}</vaultdr.run>
               <user.timezone>UTC</user.timezone>
             </systemPropertyVariables>
             <environmentVariables>

@@ -11,7 +11,7 @@
 
   <properties>
     <!-- These tests wait for servers more than they compute. -->
-    <surefire.forks>3</surefire.forks>
+    <surefire.forks>2</surefire.forks>
   </properties>
 
   <dependencies>

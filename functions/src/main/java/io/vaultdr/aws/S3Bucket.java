@@ -61,7 +61,11 @@ public final class S3Bucket implements SnapshotStore {
 
     /** The snapshots of {@code vault} in {@code bucket}; nothing is asked yet. */
     public S3Bucket(AwsClients clients, VaultSettings.Bucket bucket, VaultId vault, Clock clock) {
-        this.s3 = clients.s3(bucket);
+        this(clients.s3(bucket), bucket, vault, clock);
+    }
+
+    S3Bucket(S3Client s3, VaultSettings.Bucket bucket, VaultId vault, Clock clock) {
+        this.s3 = s3;
         this.objects = new S3Json(s3, bucket);
         this.bucket = bucket;
         this.vault = vault;

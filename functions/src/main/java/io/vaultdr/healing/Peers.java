@@ -6,8 +6,10 @@ import io.vaultdr.vault.Login;
 import io.vaultdr.vault.VaultClient;
 
 import java.net.URI;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The peers of an active-active cluster, as its leader sees them. */
 public record Peers(List<Peer> all) {
@@ -40,14 +42,15 @@ public record Peers(List<Peer> all) {
 
     /** How many healthy voters a side has. */
     int live(Side side) {
-        return (int) of(side).stream().filter(it -> it.voter() && it.healthy()).count();
+        return (int) all.stream().filter(it -> it.side() == side && it.voter() && it.healthy()).count();
     }
 
     /** The sides that have peers, but no healthy one. */
     List<Side> absent() {
-        return Side.ACTIVE_ACTIVE.stream()
-                .filter(side -> !of(side).isEmpty() && of(side).stream().noneMatch(Peer::healthy))
-                .toList();
+        Set<Side> absent = EnumSet.noneOf(Side.class);
+        all.forEach(it -> absent.add(it.side()));
+        all.stream().filter(Peer::healthy).forEach(it -> absent.remove(it.side()));
+        return List.copyOf(absent);
     }
 
     /** Whether every peer is a healthy voter. */

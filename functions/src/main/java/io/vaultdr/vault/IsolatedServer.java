@@ -297,9 +297,13 @@ public final class IsolatedServer implements AutoCloseable {
     }
 
     private void watch() {
-        while (!closed && process.isAlive()) {
-            long memory = anonymous(process.toHandle())
-                    + process.descendants().mapToLong(IsolatedServer::anonymous).sum();
+        List<ProcessHandle> plugins = List.of();
+        for (int round = 0; !closed && process.isAlive(); round++) {
+// Finding them reads every process of the machine, so it is done once a second.
+            if (round % 10 == 0) {
+                plugins = process.descendants().toList();
+            }
+            long memory = anonymous(process.toHandle()) + plugins.stream().mapToLong(IsolatedServer::anonymous).sum();
             long scratch = size(spec.directory());
             peakMemory = Math.max(peakMemory, memory);
             peakScratch = Math.max(peakScratch, scratch);

@@ -39,12 +39,10 @@ class S3BucketTest {
             "123456789012");
 
     private final S3Client s3 = mock(S3Client.class, CALLS_REAL_METHODS);
-    private final AwsClients clients = mock(AwsClients.class);
     private final List<String> givenUp = new ArrayList<>();
 
     @BeforeEach
     void answer() {
-        doReturn(s3).when(clients).s3(BUCKET);
         doAnswer(call -> {
             AbortMultipartUploadRequest request = call.getArgument(0);
             givenUp.add(request.uploadId());
@@ -81,7 +79,7 @@ class S3BucketTest {
     }
 
     private S3Bucket bucket() {
-        return new S3Bucket(clients, BUCKET, new VaultId("payments"), Clock.fixed(NOW, ZoneOffset.UTC));
+        return new S3Bucket(s3, BUCKET, new VaultId("payments"), Clock.fixed(NOW, ZoneOffset.UTC));
     }
 
     private static ListObjectsV2Response.Builder page(String... ids) {

@@ -7,7 +7,9 @@ import java.util.function.Supplier;
 
 /** Bounded waiting for what a real server does in its own time. */
 public final class Eventually {
-    private static final Duration PAUSE = Duration.ofMillis(50);
+    /** The pause grows, because most waits are for an election or a timer of several seconds. */
+    private static final long FIRST_PAUSE_MILLIS = 50;
+    private static final long LONGEST_PAUSE_MILLIS = 250;
 
     private Eventually() {}
 
@@ -19,7 +21,7 @@ public final class Eventually {
     /** Asks until there is an answer; fails after {@code limit}, saying what was waited for. */
     public static <T> T get(String what, Duration limit, Supplier<Optional<T>> answer) {
         long end = System.nanoTime() + limit.toNanos();
-        while (true) {
+        for (long pause = FIRST_PAUSE_MILLIS;; pause = Math.min(pause * 5 / 4, LONGEST_PAUSE_MILLIS)) {
             Optional<T> found = answer.get();
             if (found.isPresent()) {
                 return found.get();
@@ -28,7 +30,7 @@ public final class Eventually {
                 throw new AssertionError(what + ": not within " + limit);
             }
             try {
-                Thread.sleep(PAUSE);
+                Thread.sleep(pause);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new AssertionError(what + ": interrupted", e);

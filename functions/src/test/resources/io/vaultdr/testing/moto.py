@@ -14,6 +14,8 @@ fits what was signed. Nothing here signs anything but SHA-256 digests.
 KMS finds the key of a ciphertext by what it holds; moto keeps 36 characters of the key's id there, and
 those of its multi-Region keys have 40, so that nothing is ever decrypted by one.
 
+For each request moto lists the directories of all its services. Here it does so once.
+
 Step Functions: where MOTO_PORT says who answers the Lambda tasks, executions run. moto alone only lets
 them run after a call of its own API.
 """
@@ -23,6 +25,7 @@ import os
 import sys
 import threading
 
+import moto.backends
 import moto.core.config
 import moto.server
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -31,6 +34,8 @@ from cryptography.hazmat.primitives.hashes import SHA256
 from moto.dynamodb.models.dynamo_type import Item
 from moto.kms import utils as kms
 
+SERVICES = list(moto.backends.list_of_moto_modules())
+moto.backends.list_of_moto_modules = lambda: SERVICES
 Item.__deepcopy__ = lambda item, memo: item
 kms.ECDSAPrivateKey.sign = lambda key, digest, algorithm: key.private_key.sign(
     digest, ec.ECDSA(Prehashed(SHA256()))

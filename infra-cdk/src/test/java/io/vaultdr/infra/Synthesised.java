@@ -14,23 +14,19 @@ import software.amazon.awscdk.App;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A configuration's stacks. Each example is synthesised only once for all tests of a run, in whichever JVM they are,
- * and with the checks of cdk-nag.
+ * A configuration's stacks. Each example is synthesised only once for all tests of a run, and with the checks of
+ * cdk-nag.
  *
  * @param templates stack name → template
  */
@@ -47,10 +43,6 @@ public record Synthesised(List<Assembled> stacks, Map<String, JsonNode> template
     public static final Set<String> STATEFUL = Set.of("AWS::DynamoDB::Table", "AWS::KMS::Alias", "AWS::KMS::Key",
             "AWS::Route53::HealthCheck", "AWS::Route53::RecordSet", "AWS::S3::Bucket", "AWS::SecretsManager::Secret",
             "AWS::SNS::Topic", "AWS::SQS::Queue", "AWS::StepFunctions::StateMachine");
-
-    /** Of this run of Maven's tests, or of this JVM alone. */
-    private static final Path RUN = Path.of("target", "synthesised",
-            System.getProperty("vaultdr.run", Long.toString(ProcessHandle.current().pid())));
 
     static final ObjectMapper JSON = new ObjectMapper();
     private static final String LAYER = "AWS::Lambda::LayerVersion";
@@ -71,51 +63,37 @@ public record Synthesised(List<Assembled> stacks, Map<String, JsonNode> template
 
     /** The example of that name. */
     public static Synthesised example(String name) {
-        return EXAMPLES.computeIfAbsent(name, key -> once(key, true, () -> Examples.load(name)));
+        return EXAMPLES.computeIfAbsent(name, key -> of(Examples.load(key), true));
     }
 
     /** {@link Examples#longest}. */
     static Synthesised longest(String name) {
         String key = "longest-" + name;
-        return EXAMPLES.computeIfAbsent(key, _ -> once(key, false, () -> Examples.longest(name)));
+        return EXAMPLES.computeIfAbsent(key, _ -> of(Examples.longest(name)));
     }
 
     /** {@link Examples#apart}. */
     static Synthesised apart() {
-        return EXAMPLES.computeIfAbsent("apart", key -> once(key, true, Examples::apart));
+        return EXAMPLES.computeIfAbsent("apart", _ -> of(Examples.apart(), true));
     }
 
     /** The last stage's example after a step down to {@code proven}. */
     public static Synthesised steppedDown() {
-        return EXAMPLES.computeIfAbsent("stepped-down", key -> once(key, false, Examples::steppedDown));
+        return EXAMPLES.computeIfAbsent("stepped-down", _ -> of(Examples.steppedDown()));
     }
 
     /** Any configuration. */
     static Synthesised of(Config config) {
+        return of(config, false);
+    }
+
+    private static Synthesised of(Config config, boolean checked) {
         try {
             Path directory = Files.createTempDirectory(Files.createDirectories(Path.of("target")), "synth");
-            synthesise(config, directory, false);
+            synthesise(config, directory, checked);
             return read(directory);
         } catch (IOException e) {
             throw new UncheckedIOException("synthesis", e);
-        }
-    }
-
-    /** By the first JVM that wants it; others wait for it. */
-    private static Synthesised once(String name, boolean checked, Supplier<Config> config) {
-        try {
-            Path directory = Files.createDirectories(RUN.resolve(name));
-            try (FileChannel file = FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE,
-                    StandardOpenOption.WRITE); FileLock held = file.lock()) {
-                Path done = directory.resolve("done");
-                if (held.isValid() && !Files.exists(done)) {
-                    synthesise(config.get(), directory, checked);
-                    Files.createFile(done);
-                }
-            }
-            return read(directory);
-        } catch (IOException e) {
-            throw new UncheckedIOException("synthesis of " + name, e);
         }
     }
 

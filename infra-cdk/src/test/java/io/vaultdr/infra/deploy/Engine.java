@@ -86,7 +86,8 @@ final class Engine implements AutoCloseable {
 
     /** Runs {@code cdk} as somebody who is signed in to the account. */
     Run cdk(String... arguments) {
-        List<String> command = new ArrayList<>(List.of(CDK.toAbsolutePath().toString()));
+        // A command ends before Node's optimising compiler pays off.
+        List<String> command = new ArrayList<>(List.of("node", "--no-opt", CDK.toAbsolutePath().toString()));
         command.addAll(List.of(arguments));
         command.addAll(List.of("--ci", "--no-notices", "--no-color"));
         try {

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.vaultdr.setup.VaultSetup;
 import io.vaultdr.model.Failure;
 import io.vaultdr.model.Secret;
 import io.vaultdr.runtime.VaultSettings;
+import io.vaultdr.setup.VaultSetup;
 import io.vaultdr.testing.Moto;
 import io.vaultdr.vault.HttpVaultClients;
 import io.vaultdr.vault.HttpVaultClients.Limits;
@@ -42,9 +42,13 @@ import java.util.TreeMap;
 
 /** For a cluster that was brought, in one account and in two. */
 class SetupScriptIT extends SetupScriptCases {
+    /** Variables that would change the server's answers, if the script kept them. */
+    private static final Map<String, String> SHELL = Map.of("BAO_FORMAT", "json", "VAULT_FORMAT", "yaml",
+            "BAO_NAMESPACE", "team", "BAO_WRAP_TTL", "60s");
+
     @Test
-    void runTwiceItLeavesOneSetOfLoginsThatMayDoTheirIntentAndNoMore() throws Exception {
-        Run first = run(vault(), Map.of());
+    void makesLoginsForOneIntentEachThenRepairsAndRotatesThem() throws Exception {
+        Run first = run(vault(), SHELL);
         assertEquals(0, first.status(), first.output());
         String secret = stored(HOME, "payments-vault-dr", Intent.SNAPSHOT);
         assertEquals(secret, stored(DR, "payments-dr/it's", Intent.SNAPSHOT));
@@ -60,12 +64,14 @@ class SetupScriptIT extends SetupScriptCases {
         moto.clients()
                 .secretsManager(DR)
                 .deleteSecret(it -> it.secretId("payments-dr/it's/snapshot").forceDeleteWithoutRecovery(true));
-        Run second = run(vault(), Map.of());
+        breakTwoLogins();
+        Run second = run(vault(), SHELL);
         assertEquals(0, second.status(), second.output());
         String renewed = stored(DR, "payments-dr/it's", Intent.SNAPSHOT);
         assertEquals(renewed, stored(HOME, "payments-vault-dr", Intent.SNAPSHOT));
         assertFalse(renewed.equals(secret));
-        assertTrue(second.output().contains("credentials of vault-dr-verify: unchanged"));
+        assertTrue(second.output().contains("credentials of vault-dr-recover: unchanged"), second.output());
+        bothLoginsWorkAgain(second);
 
         // One region alone, as on the lowest stage, and new logins although the old ones work.
         Run rotated = run(alone(), Map.of("ROTATE", "1"));
@@ -84,15 +90,8 @@ class SetupScriptIT extends SetupScriptCases {
         }
     }
 
-    /**
-     * A login whose secret id is wrong, one that somebody deletes, one that is locked: each works after another run.
-     */
-    @Test
-    void healsBrokenLoginsWhateverTheShellSays() throws Exception {
-        Map<String, String> shell = Map.of("BAO_FORMAT", "json", "VAULT_FORMAT", "yaml", "BAO_NAMESPACE", "team",
-                "BAO_WRAP_TTL", "60s");
-        Run first = run(vault(), shell);
-        assertEquals(0, first.status(), first.output());
+    /** One gets a wrong secret id, which is tried often enough to lock it. The other is deleted in one region. */
+    private static void breakTwoLogins() {
         SecretsManagerClient home = moto.clients().secretsManager(HOME);
         SecretsManagerClient dr = moto.clients().secretsManager(DR);
         String wrong = stored(HOME, "payments-vault-dr", Intent.GROW).replaceFirst("\"secret_id\": \"....",
@@ -101,21 +100,23 @@ class SetupScriptIT extends SetupScriptCases {
         dr.putSecretValue(it -> it.secretId("payments-dr/it's/grow").secretString(wrong));
         dr.deleteSecret(it -> it.secretId("payments-dr/it's/verify").recoveryWindowInDays(7L));
 
-        VaultSettings.Cluster cluster = vault().home();
-        VaultClient node = new HttpVaultClients(any -> Optional.empty(), Limits.DEFAULT).at(cluster, cluster.address());
-        Login login = Login.by(home);
         for (int attempt = 0; attempt < 6; attempt++) {
-            assertThrows(Failure.class, () -> login.to(cluster, node, Intent.GROW).close());
+            assertThrows(Failure.class, () -> logIn(Intent.GROW));
         }
+    }
 
-        Run second = run(vault(), shell);
-        assertEquals(0, second.status(), second.output());
+    private static void bothLoginsWorkAgain(Run second) {
         assertTrue(second.output().contains("was scheduled for deletion, restored"), second.output());
-        assertTrue(second.output().contains("credentials of vault-dr-snapshot: unchanged"), second.output());
         for (Intent intent : List.of(Intent.GROW, Intent.VERIFY)) {
             assertEquals(stored(HOME, "payments-vault-dr", intent), stored(DR, "payments-dr/it's", intent));
-            login.to(cluster, node, intent).close();
+            logIn(intent);
         }
+    }
+
+    private static void logIn(Intent intent) {
+        VaultSettings.Cluster home = vault().home();
+        VaultClient node = new HttpVaultClients(any -> Optional.empty(), Limits.DEFAULT).at(home, home.address());
+        Login.by(moto.clients().secretsManager(HOME)).to(home, node, intent).close();
     }
 
     @Test
