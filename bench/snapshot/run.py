@@ -299,7 +299,8 @@ def measure(options, work, classpath, beside, server, sink, environment):
     rows = {"get": [], "warm": [], "cold": [], "save": [], "in turn": [], "at once": []}
     memory = {"warm": [], "cold": [], "save": [], "in turn": [], "at once": []}
     if beside:
-        rows["beside"], memory["beside"] = [], []
+        for name in "beside", "same flags":
+            rows[name], memory[name] = [], []
     details = []
     sinks = {"warm": [], "in turn": []}
     for number in range(options.rounds):
@@ -310,8 +311,12 @@ def measure(options, work, classpath, beside, server, sink, environment):
         rows["warm"].append(answer["seconds"])
         details.append(answer)
         # Before the native cryptography the function had both of Java's compilers.
-        for name, code, level in (("beside", beside, options.level), ("cold", classpath, 1)):
-            if code:
+        for name, code, level in (
+            ("beside", beside, options.level),
+            ("cold", classpath, 1),
+            ("same flags", classpath, options.level),
+        ):
+            if name in rows:
                 cold = Ours(code, server, environment, level)
                 cold.ask("take")
                 rows[name].append(time.monotonic() - cold.start)
@@ -380,6 +385,11 @@ def report(options, rows, memory, details, sinks, check):
     ]
     if options.beside:
         lines.append(f"Cold: {middle['cold'] / middle['beside']:.2f} of the time of {options.beside.name}.")
+        lines.append(
+            f"Cold with that commit's JVM flags: {middle['same flags']:.2f} s,"
+            f" {middle['same flags'] / middle['beside']:.2f} of its time,"
+            f" {vendor['in turn'] / middle['same flags']:.2f} × as fast as the vendor in turn."
+        )
     print("\n".join(lines))
     if options.markdown:
         options.markdown.write_text("\n".join(lines) + "\n")
