@@ -526,7 +526,7 @@ class StacksTest {
         assertEquals(1, allowed.size());
         JsonNode statement = allowed.getFirst();
         assertEquals("s3:GetObject", statement.get("Action").asText());
-        assertTrue(statement.get("Resource").toString().contains("/traffic/dr"));
+        assertEquals("/traffic/dr", statement.at("/Resource/Fn::Join/1/1").asText(), "and no other object");
         JsonNode ranges = statement.at("/Condition/IpAddress/aws:SourceIp");
         assertEquals(17, ranges.size());
         for (JsonNode range : ranges) {
