@@ -65,8 +65,8 @@
     <!-- The tests that are compiled. ./vault-dr compiles only the servers among them, which rehearsals start too. -->
     <test.sources>**/*.java</test.sources>
     <!-- No test runs long enough to be paid back what the second compiler takes: a third of the time. The young
-         generation is large enough for most tests to end before it is collected. -->
-    <surefire.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn256m -XX:MetaspaceSize=256m --enable-native-access=ALL-UNNAMED</surefire.jvm.args>
+         generation is large enough for most tests to end before it is collected. Rehearsals verify the bytecode. -->
+    <surefire.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn256m -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote --enable-native-access=ALL-UNNAMED</surefire.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -246,7 +246,12 @@
               <!-- As long with half the processor time: a compiler that runs once doesn't live to be optimised. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J-Xmn512m</arg>
+              <!-- javac starts with a heap of 8 MiB, which would limit the young generation. -->
+              <arg>-J-Xms512m</arg>
+              <arg>-J-Xmn256m</arg>
+              <arg>-J-XX:MetaspaceSize=256m</arg>
+              <arg>-J-XX:+UnlockDiagnosticVMOptions</arg>
+              <arg>-J-XX:-BytecodeVerificationRemote</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

@@ -193,6 +193,8 @@
                 <descriptor>src/main/assembly/lambda.xml</descriptor>
               </descriptors>
               <attach>false</attach>
+              <!-- The next step compresses it. -->
+              <recompressZippedFiles>false</recompressZippedFiles>
             </configuration>
           </execution>
         </executions>

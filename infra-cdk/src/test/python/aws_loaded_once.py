@@ -7,6 +7,7 @@ A call hands its arguments, environment, directory and standard streams over. A 
 forked with everything loaded, runs the same main as the aws command, and tells its exit code.
 """
 
+import functools
 import gc
 import json
 import os
@@ -50,6 +51,12 @@ def serve(path):
         except SystemExit as end:
             return end.code
 
+    # Each call would search the directories of all services again, five times.
+    loader = type(awscli.clidriver.create_clidriver().session.get_component("data_loader"))
+    services = functools.cache(loader().list_available_services)
+    loader.list_available_services = lambda _, type_name: services(type_name)
+    for kind in "service-2", "paginators-1", "waiters-2", "endpoint-rule-set-1":
+        services(kind)
     # What a first call loads; asks nobody.
     awscli.clidriver.create_clidriver().main(["secretsmanager", "get-secret-value", "--generate-cli-skeleton"])
     sys.stdout.flush()

@@ -1,5 +1,6 @@
 package io.vaultdr.infra.deploy;
 
+import io.vaultdr.runtime.Json;
 import io.vaultdr.testing.Environment;
 import io.vaultdr.testing.Eventually;
 import io.vaultdr.testing.Ports;
@@ -26,7 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -39,7 +40,8 @@ import javax.xml.parsers.ParserConfigurationException;
  */
 final class Engine implements AutoCloseable {
     private static final Path CDK = Path.of(System.getProperty("vaultdr.root", ".."), "infra-cdk",
-            "node_modules/.bin/cdk");
+            "src/test/node/cdk-loaded-once.js");
+    private static final Pattern END = Pattern.compile("\nexit status (\\d+)\n");
     private static final Duration COMMAND = Duration.ofMinutes(5);
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -47,6 +49,7 @@ final class Engine implements AutoCloseable {
     private final String account;
     private final URI endpoint;
     private final ServerProcess process;
+    private final Process cdk;
 
     /** What a command line said, and how it ended. */
     record Run(int exit, String output) {}
@@ -63,6 +66,24 @@ final class Engine implements AutoCloseable {
                         "IOT_MTLS_ENABLED", "0", "SFTP_ENABLED", "0", "LAMBDA_STRICT", "1", "TMPDIR",
                         directory.toAbsolutePath().toString()),
                 directory.resolve("engine.log"));
+        this.cdk = commandLine();
+    }
+
+    private Process commandLine() {
+        ProcessBuilder builder = new ProcessBuilder("node", CDK.toAbsolutePath().toString())
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("cdk.log").toFile());
+        builder.environment()
+                .putAll(Map.of("AWS_ENDPOINT_URL", endpoint.toString(), "AWS_ACCESS_KEY_ID", account,
+                        "AWS_SECRET_ACCESS_KEY", "test", "AWS_REGION", "eu-west-1", "AWS_EC2_METADATA_DISABLED", "true",
+                        "HOME", directory.toAbsolutePath().toString(), "CDK_DISABLE_CLI_TELEMETRY", "true", "NO_PROXY",
+                        "127.0.0.1"));
+        try {
+            return builder.start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** An empty account that answers; its files are in {@code directory}. */
@@ -86,34 +107,32 @@ final class Engine implements AutoCloseable {
 
     /** Runs {@code cdk} as somebody who is signed in to the account. */
     Run cdk(String... arguments) {
-        // A command ends before Node's optimising compiler pays off.
-        List<String> command = new ArrayList<>(List.of("node", "--no-opt", CDK.toAbsolutePath().toString()));
-        command.addAll(List.of(arguments));
+        List<String> command = new ArrayList<>(List.of(arguments));
         command.addAll(List.of("--ci", "--no-notices", "--no-color"));
+        int before = output().length();
         try {
-            Path output = Files.createTempFile(directory, "cdk", ".log");
-            ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile())
-                    .redirectErrorStream(true)
-                    .redirectOutput(output.toFile());
-            builder.environment()
-                    .putAll(Map.of("AWS_ENDPOINT_URL", endpoint.toString(), "AWS_ACCESS_KEY_ID", account,
-                            "AWS_SECRET_ACCESS_KEY", "test", "AWS_REGION", "eu-west-1", "AWS_EC2_METADATA_DISABLED",
-                            "true", "HOME", directory.toAbsolutePath().toString(), "CDK_DISABLE_CLI_TELEMETRY", "true",
-                            "NO_PROXY", "127.0.0.1"));
-            Process cdk = builder.start();
-            try {
-                if (!cdk.waitFor(COMMAND.toSeconds(), TimeUnit.SECONDS)) {
-                    throw new AssertionError("cdk " + arguments[0] + " doesn't end: " + Files.readString(output));
-                }
-            } finally {
-                cdk.destroyForcibly();
-            }
-            return new Run(cdk.exitValue(), Files.readString(output));
+            cdk.outputWriter().append(Json.MAPPER.writeValueAsString(command)).append('\n').flush();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError(e);
+        }
+        return Eventually.get("cdk " + arguments[0] + " ends", COMMAND, () -> {
+            String output = output().substring(before);
+            if (!cdk.isAlive()) {
+                throw new AssertionError("cdk ended: " + output);
+            }
+            return END.matcher(output)
+                    .results()
+                    .findFirst()
+                    .map(end -> new Run(Integer.parseInt(end.group(1)), output));
+        });
+    }
+
+    private String output() {
+        try {
+// Not readString, which refuses a character that is half written.
+            return new String(Files.readAllBytes(directory.resolve("cdk.log")), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -170,6 +189,7 @@ final class Engine implements AutoCloseable {
 
     @Override
     public void close() {
+        cdk.destroyForcibly();
         process.close();
     }
 }

@@ -28,6 +28,8 @@ class SetupScriptVariantsIT extends SetupScriptCases {
         Run early = run(made, Map.of());
 
         assertTrue(early.output().contains("deploy the vault's stacks first"), early.output());
+        assertTrue(early.output().contains("autopilot: unchanged"), early.output());
+        assertEquals(1000, trailing());
         for (String region : List.of(HOME, DR)) {
             // The clusters' stacks make them. They have no value then, which moto can't read in a batch.
             Intent.of(true)
@@ -35,21 +37,15 @@ class SetupScriptVariantsIT extends SetupScriptCases {
                             .secretsManager(region)
                             .createSecret(it -> it.name("payments-vault-dr/" + intent).secretString("{}")));
         }
-        Run first = run(made, Map.of());
+        Run first = run(made, Map.of("AUTOPILOT", "1"));
 
         assertEquals(0, first.status(), first.output());
-        assertTrue(first.output().contains("autopilot: unchanged"), first.output());
+        assertTrue(first.output().contains("autopilot: written"), first.output());
         assertTrue(first.output().contains("audit device: none"), first.output());
         for (Intent intent : List.of(Intent.RETIRE, Intent.CONFIGURE)) {
             assertTrue(first.output().contains("policy and role vault-dr-" + intent + ": written"), first.output());
             assertFalse(stored(HOME, "payments-vault-dr", intent).isEmpty());
         }
-        assertEquals(1000, trailing());
-
-        Run asked = run(made, Map.of("AUTOPILOT", "1"));
-
-        assertEquals(0, asked.status(), asked.output());
-        assertTrue(asked.output().contains("autopilot: written"), asked.output());
         assertEquals(100_000, trailing());
     }
 
