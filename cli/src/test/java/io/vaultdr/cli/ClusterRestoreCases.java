@@ -85,7 +85,7 @@ abstract class ClusterRestoreCases {
         source.call("POST", "vault-dr/data/canary", Map.of("data", Map.of("nonce", "n-1"))).expect();
         byte[] archive;
         try (InputStream in = clients.at(cluster(), source.addresses().getFirst())
-                .snapshot(Secret.of(source.rootToken()), Duration.ofSeconds(10))) {
+                .snapshot(Secret.of(source.rootToken()), Duration.ofSeconds(10), Duration.ofSeconds(10))) {
             archive = in.readAllBytes();
         }
         put(archive, "n-1");

@@ -63,11 +63,14 @@ public final class SnapshotTaker {
     private static final Duration FINDING = Duration.ofSeconds(10);
     private static final Duration STALL = Duration.ofSeconds(5);
 
+    /** The server reads all of its data before it sends the first byte. That is enough for 5 GiB at 30 MiB/s. */
+    private static final Duration FIRST_BYTE = Duration.ofMinutes(3);
+
     /** Lambda ends a function after 15 minutes, so no run still uses an upload this old. */
     private static final Duration ABANDONED = Duration.ofMinutes(20);
 
     static {
-// Before the connections that carry the archive.
+        // Before the connections that carry the archive.
         NativeCryptography.prefer();
     }
 
@@ -179,13 +182,11 @@ public final class SnapshotTaker {
     }
 
     private VaultClient leader() {
-
         return finder.require(vault.cluster(side), FINDING);
     }
 
     private Taken attempt(VaultClient node, String id, Optional<Epoch> lineage, List<String> degraded,
             Deadline deadline) {
-
         String nonce = nonces.get();
         try (Login.Session session = login.apply(node)) {
             List<String> noticed = new ArrayList<>(degraded);
@@ -195,7 +196,7 @@ public final class SnapshotTaker {
             VaultClient.Leader before = leading(node);
             Instant takenAt = clock.instant();
             try (Transfer transfer = Transfer.into(stores, Manifest.archiveKey(id, nonce), scratch, deadline)) {
-                Sound sound = sound(receive(node, session, transfer), node);
+                Sound sound = sound(receive(node, session, transfer, deadline), node);
                 stillLeading(node, before, sound);
                 Manifest manifest = new Manifest(id, vault.vault(), side, takenAt, lineage, sound.bytes(),
                         sound.sha256(), sound.index(), sound.term(), clusterId, nonce, needs,
@@ -218,8 +219,8 @@ public final class SnapshotTaker {
         }
     }
 
-    private static Archive receive(VaultClient node, Login.Session session, Transfer transfer) {
-        try (InputStream stream = node.snapshot(session.token(), STALL)) {
+    private static Archive receive(VaultClient node, Login.Session session, Transfer transfer, Deadline deadline) {
+        try (InputStream stream = node.snapshot(session.token(), deadline.within(FIRST_BYTE).left(), STALL)) {
             return transfer.receive(stream);
         } catch (IOException e) {
             throw new Failure.Retryable("close the snapshot's stream", e.toString(), "It is taken again", e);

@@ -205,8 +205,7 @@ final class HttpVaultClient implements VaultClient {
     }
 
     @Override
-    public InputStream snapshot(Secret token, Duration stall) {
-        Duration first = stall.compareTo(limits.answer()) > 0 ? stall : limits.answer();
+    public InputStream snapshot(Secret token, Duration first, Duration stall) {
         Call call = Call.read(SNAPSHOT, token);
         StreamedResponses.Answer answer = begin(call, token, first, stall);
         if (answer.status() == 307) {
@@ -219,7 +218,7 @@ final class HttpVaultClient implements VaultClient {
             close(answer.body());
             throw refused(call, answer.status());
         }
-        return new StallGuard(answer.body(), stall);
+        return answer.body();
     }
 
     private StreamedResponses.Answer begin(Call call, Secret token, Duration first, Duration stall) {

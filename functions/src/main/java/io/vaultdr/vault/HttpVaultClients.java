@@ -85,6 +85,6 @@ public final class HttpVaultClients implements VaultClients {
                 .sslParameters(trust.parameters())
                 .executor(Executors.newVirtualThreadPerTaskExecutor())
                 .build();
-        return new Connections(http, new StreamedResponses(trust, limits.connect()));
+        return new Connections(http, new StreamedResponses(http.sslContext(), trust.parameters(), limits));
     }
 }

@@ -1,23 +1,27 @@
 package io.vaultdr.vault;
 
-import java.io.FilterInputStream;
+import org.apache.hc.core5.http.MalformedChunkCodingException;
+
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.SocketTimeoutException;
 import java.time.Duration;
 
 /**
- * Closes a stream if nothing was read for too long. That frees the server if the connection stalls, and also if the
- * reader does: a snapshot that isn't read can block the server's writes.
+ * Closes a stream's connection if nothing was read for too long. That frees the server if the connection stalls, and
+ * also if the reader does: a snapshot that isn't read can block the server's writes.
  */
-final class StallGuard extends FilterInputStream {
+final class StallGuard extends InputStream {
+    private final InputStream in;
+    private final Closeable connection;
     private final Duration stall;
     private final Thread watch;
     private volatile long progress = System.nanoTime();
     private volatile boolean cut;
 
-    StallGuard(InputStream in, Duration stall) {
-        super(in);
+    StallGuard(InputStream in, Closeable connection, Duration stall) {
+        this.in = in;
+        this.connection = connection;
         this.stall = stall;
         this.watch = Thread.ofVirtual().name("snapshot stall guard").start(this::watch);
     }
@@ -41,17 +45,19 @@ final class StallGuard extends FilterInputStream {
                 watch.interrupt();
             }
             return count;
-        } catch (SocketTimeoutException e) {
-            throw stalled();
+        } catch (MalformedChunkCodingException e) {
+            // Its message may quote what the server sent.
+            throw cut ? stalled() : new IOException("a chunk of the answer is cut off or malformed");
         } catch (IOException e) {
             throw cut ? stalled() : e;
         }
     }
 
+    /** Closes only the connection. Closing the stream would read it to its end. */
     @Override
     public void close() throws IOException {
         watch.interrupt();
-        super.close();
+        connection.close();
     }
 
     private IOException stalled() {
@@ -66,7 +72,7 @@ final class StallGuard extends FilterInputStream {
                 left = stall.toNanos() - (System.nanoTime() - progress);
             }
             cut = true;
-            in.close();
+            connection.close();
         } catch (InterruptedException e) {
             // The stream ended or was closed.
             Thread.currentThread().interrupt();

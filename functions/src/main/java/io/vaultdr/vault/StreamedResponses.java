@@ -1,137 +1,111 @@
 package io.vaultdr.vault;
 
 import io.vaultdr.model.Secret;
-import io.vaultdr.runtime.PreparedSockets;
 
-import java.io.FilterInputStream;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
+import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
+
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
 import java.net.ProtocolException;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpConnectTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
 
-import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Reads long answers, such as a snapshot, on the caller's thread. {@code java.net.http} passes each 16 KiB from one
- * thread to another, which doubles the processor time (docs/bench-snapshot.md).
+ * Reads long answers, such as a snapshot, with Apache HttpCore. The JDK's clients don't fit: {@code java.net.http}
+ * passes each 16 KiB from one thread to another, which doubles the processor time. {@code HttpURLConnection} has one
+ * time-out for the first byte and for all later ones, and can't be closed during a read.
+ *
+ * @param parameters the server's name for the handshake
  */
-final class StreamedResponses {
-    private final SSLSocketFactory sockets;
-    private final Duration connect;
-
-    /**
-     * A client for servers that {@code trust} accepts.
-     *
-     * @param connect time-out of the connection
-     */
-    StreamedResponses(ClusterTrust trust, Duration connect) {
-        SSLParameters parameters = trust.parameters();
-        this.sockets = new PreparedSockets(trust.context().getSocketFactory(), socket -> indicate(socket, parameters));
-        this.connect = connect;
-    }
+record StreamedResponses(SSLContext context, SSLParameters parameters, HttpVaultClients.Limits limits) {
+    private static final Http1Config HTTP = Http1Config.custom()
+            .setBufferSize(256 * 1024)
+            .setMaxLineLength(8 * 1024)
+            .setMaxHeaderCount(100)
+            .build();
 
     /**
      * An answer whose body is still being received.
      *
-     * @param body ends the connection when it is closed
+     * @param body throws if the answer breaks off or stalls; ends the connection when it is closed
      */
     record Answer(int status, Optional<String> location, InputStream body) {}
 
     /**
-     * {@code GET target}. Doesn't follow redirections.
+     * {@code GET target}, on a new connection. Doesn't follow redirections. The caller limits the wait for the answer's
+     * head: it interrupts this call, which must be on a virtual thread.
      *
-     * @param silence how long a read may wait, also in the body
+     * @param stall how long the body may make no progress
      * @throws HttpConnectTimeoutException if there is no connection in time
-     * @throws IOException if the answer isn't HTTP, or a read waited too long
+     * @throws IOException if the answer isn't HTTP
      */
-    Answer get(URI target, Secret token, Duration silence) throws IOException {
-        var http = (HttpURLConnection) target.toURL().openConnection();
-        if (http instanceof HttpsURLConnection https) {
-            https.setSSLSocketFactory(sockets);
-        }
-        http.setConnectTimeout(Math.toIntExact(connect.toMillis()));
-        http.setReadTimeout(Math.toIntExact(silence.toMillis()));
-        http.setInstanceFollowRedirects(false);
-        http.setUseCaches(false);
-        http.setRequestProperty("X-Vault-Token", token.reveal());
-        // So that closing half an answer doesn't wait for the other half.
-        http.setRequestProperty("Connection", "close");
+    Answer get(URI target, Secret token, Duration stall) throws IOException {
+        ClassicHttpRequest request = new BasicClassicHttpRequest("GET", target.getRawPath());
+        request.setHeader("Host", target.getRawAuthority());
+        request.setHeader("X-Vault-Token", token.reveal());
+        request.setHeader("Connection", "close");
+        Socket socket = new Socket();
         try {
-            http.connect();
-        } catch (SocketTimeoutException e) {
-            var late = new HttpConnectTimeoutException(e.getMessage());
-            late.initCause(e);
-            throw late;
-        }
-        int status = http.getResponseCode();
-        if (status < 0) {
-            http.disconnect();
+            DefaultBHttpClientConnection http = new DefaultBHttpClientConnection(HTTP);
+            http.bind(connected(socket, target));
+            http.sendRequestHeader(request);
+            http.flush();
+            ClassicHttpResponse response = http.receiveResponseHeader();
+            if (response == null) {
+                throw new ProtocolException("no answer");
+            }
+            http.receiveResponseEntity(response);
+            return new Answer(response.getCode(),
+                    Optional.ofNullable(response.getFirstHeader("Location")).map(Header::getValue),
+                    new StallGuard(response.getEntity().getContent(), socket, stall));
+        } catch (HttpException e) {
+            socket.close();
+            // Not as the cause, because it quotes what the server sent.
             throw new ProtocolException("no HTTP");
-        }
-        InputStream body = status < HttpURLConnection.HTTP_BAD_REQUEST
-                ? http.getInputStream()
-                : Optional.ofNullable(http.getErrorStream()).orElse(InputStream.nullInputStream());
-        return new Answer(status, Optional.ofNullable(http.getHeaderField("Location")),
-                new Body(body, http, http.getContentLengthLong()));
-    }
-
-    /**
-     * Throws if the answer is shorter than its Content-Length, which the JDK's stream doesn't.
-     */
-    private static final class Body extends FilterInputStream {
-        private final HttpURLConnection http;
-        private final long announced;
-        private long came;
-
-        /**
-         * @param announced the Content-Length; negative if the answer is chunked
-         */
-        Body(InputStream in, HttpURLConnection http, long announced) {
-            super(in);
-            this.http = http;
-            this.announced = announced;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-        }
-
-        @Override
-        public int read(byte[] buffer, int offset, int length) throws IOException {
-            int count = super.read(buffer, offset, length);
-            if (count < 0 && came < announced) {
-                throw new IOException("it ended after " + came + " of " + announced + " bytes");
-            }
-            came += Math.max(count, 0);
-            return count;
-        }
-
-        @Override
-        public void close() throws IOException {
-            try {
-                super.close();
-            } finally {
-                http.disconnect();
-            }
+        } catch (IOException | RuntimeException e) {
+            socket.close();
+            throw e;
         }
     }
 
-    /** Sends the server's name in the handshake, if there is one. */
-    private static void indicate(SSLSocket socket, SSLParameters parameters) {
+    /** Connects {@code socket}, and puts TLS on top if {@code target} asks for it. */
+    private Socket connected(Socket socket, URI target) throws IOException {
+        boolean secure = "https".equals(target.getScheme());
+        int port = target.getPort() >= 0 ? target.getPort() : secure ? 443 : 80;
+        InetSocketAddress address = new InetSocketAddress(target.getHost(), port);
+        try {
+            socket.connect(address, Math.toIntExact(limits.connect().toMillis()));
+        } catch (SocketTimeoutException e) {
+            throw new HttpConnectTimeoutException(e.getMessage());
+        }
+        if (!secure) {
+            return socket;
+        }
+        var tls = (SSLSocket) context.getSocketFactory().createSocket(socket, address.getHostString(), port, true);
+        SSLParameters checked = tls.getSSLParameters();
+        checked.setEndpointIdentificationAlgorithm("HTTPS");
         if (parameters.getServerNames() != null) {
-            SSLParameters own = socket.getSSLParameters();
-            own.setServerNames(parameters.getServerNames());
-            socket.setSSLParameters(own);
+            checked.setServerNames(parameters.getServerNames());
         }
+        tls.setSSLParameters(checked);
+        tls.setSoTimeout(Math.toIntExact(limits.answer().toMillis()));
+        tls.startHandshake();
+        tls.setSoTimeout(0);
+        return tls;
     }
 }

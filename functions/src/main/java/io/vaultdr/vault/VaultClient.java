@@ -63,8 +63,10 @@ public interface VaultClient {
     /**
      * {@code GET sys/storage/raft/snapshot}, as a stream. Read it at full speed and close it. Its reads throw
      * {@code IOException} if the answer breaks off, or stalls longer than {@code stall}.
+     *
+     * @param first how long the answer may take to begin. The server reads all of its data before that
      */
-    InputStream snapshot(Secret token, Duration stall);
+    InputStream snapshot(Secret token, Duration first, Duration stall);
 
     /**
      * {@code POST sys/storage/raft/snapshot}, without force. Returning means <em>verified, not restored</em>: the

@@ -18,6 +18,7 @@ import io.vaultdr.snapshot.SnapshotStore;
 import io.vaultdr.snapshot.Uploads;
 import io.vaultdr.testing.BaoServer;
 import io.vaultdr.testing.GarbageServer;
+import io.vaultdr.testing.Relay;
 import io.vaultdr.vault.LeaderFinder;
 import io.vaultdr.vault.Login;
 import io.vaultdr.vault.VaultClient;
@@ -38,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -87,6 +89,36 @@ class SnapshotTroubleIT extends TakerCases {
         } finally {
             leader.start();
             leader.awaitHealth(429, Duration.ofSeconds(30));
+        }
+    }
+
+    /** A server reads all of its data before it answers. With a large or cold disk that takes longer than a stall. */
+    @Test
+    void waitsForAServerThatIsSlowToBegin() {
+        AtomicInteger logins = new AtomicInteger();
+        AtomicBoolean delayed = new AtomicBoolean();
+        BaoServer leader = cluster.leader();
+        try (Relay relay = Relay.to(leader.address())) {
+            // After the login, the question for the leader is the last call before the snapshot.
+            UnaryOperator<Object> delay = answer -> {
+                if (logins.get() > 0 && !delayed.getAndSet(true)) {
+                    relay.stall();
+                    CompletableFuture.delayedExecutor(7, TimeUnit.SECONDS).execute(relay::resume);
+                }
+                return answer;
+            };
+            VaultClients real = clients();
+            VaultClients clients = (home, node) -> node.equals(leader.address())
+                    ? proxy(VaultClient.class, real.at(home, relay.address()), Map.of("leader", delay))
+                    : real.at(home, node);
+
+            committed(takerBy(clients, node -> {
+                logins.incrementAndGet();
+                return session(node);
+            }).take(MINUTE, LINEAGE, minutes(2)));
+
+            assertTrue(delayed.get());
+            assertEquals(1, logins.get(), "attempts");
         }
     }
 

@@ -122,7 +122,7 @@ class ClusterDrillIT {
                 .make(Login.Intent.VERIFY, Login.Intent.GROW);
         source.call("POST", "vault-dr/data/canary", Map.of("data", Map.of("nonce", "n-1"))).expect();
         var node = clients.at(settings.cluster(), source.addresses().getFirst());
-        try (InputStream in = node.snapshot(Secret.of(source.rootToken()), STALL)) {
+        try (InputStream in = node.snapshot(Secret.of(source.rootToken()), STALL, STALL)) {
             archive = in.readAllBytes();
         }
         Archive.Sound sound = assertInstanceOf(Archive.Sound.class, Archive.check(new ByteArrayInputStream(archive)));

@@ -88,7 +88,7 @@ class ClusterTrustIT {
     }
 
     private static InputStream snapshot(VaultClient client) {
-        return client.snapshot(Secret.of("t"), Duration.ofSeconds(5));
+        return client.snapshot(Secret.of("t"), Duration.ofSeconds(5), Duration.ofSeconds(5));
     }
 
     @Test

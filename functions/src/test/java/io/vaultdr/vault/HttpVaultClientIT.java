@@ -192,7 +192,7 @@ class HttpVaultClientIT {
         VaultClient source = active();
         source.writeKv(token, "vault-dr", "canary", Map.of("nonce", "restored"));
         Path archive = directory.resolve("snapshot");
-        try (InputStream in = source.snapshot(token, STALL)) {
+        try (InputStream in = source.snapshot(token, STALL, STALL)) {
             Files.copy(in, archive);
         }
         try (BaoCluster blank = BaoCluster.blank(1, Optional.empty(), Optional.of(cluster.seal()))) {
@@ -224,7 +224,7 @@ class HttpVaultClientIT {
     @Test
     void anArchiveForAnotherSealKeyOrADamagedOneIsTerminal(@TempDir Path directory) throws IOException {
         Path archive = directory.resolve("snapshot");
-        try (InputStream in = active().snapshot(token, STALL)) {
+        try (InputStream in = active().snapshot(token, STALL, STALL)) {
             Files.copy(in, archive);
         }
         byte[] bytes = Files.readAllBytes(archive);

@@ -72,7 +72,7 @@ class OlderVaultIT {
         try {
             answer("storage/raft/snapshot", 307, "",
                     "http://127.0.0.1:" + leader.getAddress().getPort() + "/v1/sys/storage/raft/snapshot");
-            try (InputStream taken = client().snapshot(Secret.of("t"), Duration.ofSeconds(5))) {
+            try (InputStream taken = client().snapshot(Secret.of("t"), Duration.ofSeconds(5), Duration.ofSeconds(5))) {
                 assertArrayEquals(archive, taken.readAllBytes());
             }
         } finally {

@@ -156,7 +156,7 @@ class UnwellServersIT {
             BaoServer leader = cluster.leader();
             try (Relay relay = Relay.to(leader.address())) {
                 relay.throttle(2 << 20);
-                try (InputStream in = client(relay.address()).snapshot(Secret.of(cluster.rootToken()), LIMIT)) {
+                try (InputStream in = client(relay.address()).snapshot(Secret.of(cluster.rootToken()), LIMIT, LIMIT)) {
                     in.readNBytes(1 << 20);
                     leader.kill();
                     relay.throttle(1 << 30);
@@ -172,7 +172,7 @@ class UnwellServersIT {
             fill(cluster, 30);
             Secret root = Secret.of(cluster.rootToken());
             try (Relay relay = Relay.to(cluster.leader().address());
-                    InputStream in = client(relay.address()).snapshot(root, Duration.ofSeconds(1))) {
+                    InputStream in = client(relay.address()).snapshot(root, Duration.ofSeconds(1), Duration.ofSeconds(1))) {
                 in.readNBytes(1 << 20);
                 relay.stall();
                 long start = System.nanoTime();
@@ -184,7 +184,7 @@ class UnwellServersIT {
             }
             // The reader stalls: the server is freed all the same.
             try (Relay relay = Relay.to(cluster.leader().address());
-                    InputStream in = client(relay.address()).snapshot(root, Duration.ofSeconds(1))) {
+                    InputStream in = client(relay.address()).snapshot(root, Duration.ofSeconds(1), Duration.ofSeconds(1))) {
                 in.readNBytes(1 << 20);
                 Eventually.await("the connection is closed", Duration.ofSeconds(4), () -> relay.connections() == 0);
                 assertThrows(IOException.class, in::read);
@@ -226,7 +226,7 @@ class UnwellServersIT {
         try (GarbageServer server = GarbageServer.start(manner)) {
             VaultClient node = client(server.address());
             Exception broken = assertThrows(Exception.class, () -> {
-                try (InputStream in = node.snapshot(TOKEN, Duration.ofSeconds(1))) {
+                try (InputStream in = node.snapshot(TOKEN, Duration.ofSeconds(1), Duration.ofSeconds(1))) {
                     in.readAllBytes();
                 }
             });

@@ -254,7 +254,7 @@ abstract class PromotionCases {
         source.call("POST", "vault-dr/data/canary", Map.of("data", Map.of("nonce", nonce))).expect();
         VaultClient node = clients.at(dr, source.addresses().getFirst());
         byte[] archive;
-        try (InputStream in = node.snapshot(Secret.of(source.rootToken()), STALL)) {
+        try (InputStream in = node.snapshot(Secret.of(source.rootToken()), STALL, STALL)) {
             archive = in.readAllBytes();
         }
         Archive.Sound sound = assertInstanceOf(Archive.Sound.class, Archive.check(new ByteArrayInputStream(archive)));

@@ -180,7 +180,7 @@ class SetupScriptIT extends SetupScriptCases {
             node.writeKv(token, "vault-dr", "canary", Map.of("nonce", "n"));
             assertTrue(node.readKv(token, "vault-dr", "canary").isPresent());
             assertEquals(Map.of(), node.auditDevices(token));
-            try (InputStream in = node.snapshot(token, Duration.ofSeconds(5))) {
+            try (InputStream in = node.snapshot(token, Duration.ofSeconds(5), Duration.ofSeconds(5))) {
                 assertEquals(0x1f, in.read());
             }
             denied(() -> node.raftConfiguration(token));
@@ -191,7 +191,7 @@ class SetupScriptIT extends SetupScriptCases {
             assertTrue(node.readKv(token, "vault-dr", "canary").isPresent());
             node.writeKv(token, "vault-dr", "verify", Map.of("a", "b"));
             denied(() -> node.writeKv(token, "vault-dr", "canary", Map.of("a", "b")));
-            denied(() -> node.snapshot(token, Duration.ofSeconds(5)));
+            denied(() -> node.snapshot(token, Duration.ofSeconds(5), Duration.ofSeconds(5)));
         }
         try (Login.Session session = login.to(home, node, Intent.GROW)) {
             Secret token = session.token();
