@@ -1,7 +1,6 @@
 package io.vaultdr.aws;
 
 import io.vaultdr.cluster.RetirePeer;
-import io.vaultdr.cluster.StoredSecret;
 import io.vaultdr.failover.EvidenceLog;
 import io.vaultdr.failover.Executions;
 import io.vaultdr.failover.Ledger;
@@ -13,7 +12,6 @@ import io.vaultdr.model.Epoch;
 import io.vaultdr.model.Failure;
 import io.vaultdr.model.Side;
 import io.vaultdr.promotion.Capacity;
-import io.vaultdr.promotion.NodeCommands;
 import io.vaultdr.promotion.QuarantineMark;
 import io.vaultdr.runtime.Settings;
 import io.vaultdr.runtime.VaultMetrics;
@@ -22,23 +20,24 @@ import io.vaultdr.runtime.VaultSettings.Flag;
 import io.vaultdr.snapshot.Catalog;
 import io.vaultdr.snapshot.NodeConfiguration;
 import io.vaultdr.snapshot.Proofs;
+import io.vaultdr.snapshot.SealKeys;
 import io.vaultdr.snapshot.Serving;
 import io.vaultdr.snapshot.SnapshotStore;
 import io.vaultdr.traffic.TrafficFlag;
 import io.vaultdr.vault.HttpVaultClients;
 import io.vaultdr.vault.LeaderFinder;
 import io.vaultdr.vault.Login;
-
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import software.amazon.awssdk.arns.Arn;
 
 /**
- * A vault's ledger, snapshot buckets, servers and other resources, as a function in one region reaches them. Clients
- * connect at first use and stay connected; everything else here is cheap to make again.
+ * A vault's ledger, snapshot buckets, servers and other resources, as a function in one region reaches them. Each call
+ * makes a new adapter, which is cheap. Only the clients of AWS and Vault are shared, and stay connected.
  *
  * @param region the region that the function runs in
  * @param vaultClients clients of both clusters' nodes
@@ -51,14 +50,13 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
 
     /** For servers whose certificates the Java runtime trusts by itself. */
     public Adapters(String region, VaultSettings vault, AwsClients aws) {
-        this(region, vault, aws, HttpVaultClients.of(vault, _ -> Optional.empty(), HttpVaultClients.Limits.DEFAULT));
+        this(region, vault, aws, HttpVaultClients.of(vault, _ -> Optional.empty()));
     }
 
     /** For the vault that {@code settings} describe. */
     public static Adapters of(Settings settings, AwsClients aws) {
         VaultSettings vault = settings.read(VaultSettings.class);
-        return new Adapters(settings.region(), vault, aws,
-                HttpVaultClients.of(vault, settings::authoritiesOf, HttpVaultClients.Limits.DEFAULT));
+        return new Adapters(settings.region(), vault, aws, HttpVaultClients.of(vault, settings::authoritiesOf));
     }
 
     /** For the vault that this Lambda function was deployed for. */
@@ -80,12 +78,10 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
                         "Deploy the Vantage stack of " + region + " again"));
     }
 
-    /** The system's clock. */
     public Clock clock() {
         return Clock.systemUTC();
     }
 
-    /** The vault's metrics. */
     public VaultMetrics metrics() {
         return VaultMetrics.embedded(vault.vault());
     }
@@ -106,7 +102,6 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
                 vault.vantages().stream().map(VaultSettings.Vantage::region).toList());
     }
 
-    /** The executions of the vault's failover. */
     public Executions executions() {
         return new StepFunctionsExecutions(aws.stepFunctions(dr().region()), failover().stateMachineArn(),
                 vault.vault());
@@ -117,7 +112,6 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
         return new SnsPager(aws.sns(region), vault.topicArn());
     }
 
-    /** Finds a cluster's active node. */
     public LeaderFinder leaders() {
         return new LeaderFinder(vaultClients);
     }
@@ -128,13 +122,13 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
     }
 
     /** Runs SSM documents on a cluster's instances. */
-    public NodeCommands nodeCommands() {
+    public SsmCommands nodeCommands() {
         return new SsmCommands(aws::ssm, clock());
     }
 
     /** The DR cluster's Auto Scaling group. */
     public Capacity capacity() {
-        return new AutoScalingGroups(aws.autoScaling(dr().region()), dr().autoScalingGroup()
+        return new AutoScalingNodes(aws.autoScaling(dr().region()), dr().autoScalingGroup()
                 .orElseThrow(
                         () -> missing("names no Auto Scaling group for its DR cluster", "Configure it and deploy")));
     }
@@ -142,10 +136,9 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
     /** The Auto Scaling group of a side, where the configuration names it. */
     public Optional<Capacity> capacityOf(Side side) {
         VaultSettings.Cluster cluster = vault.cluster(side);
-        return cluster.autoScalingGroup().map(group -> new AutoScalingGroups(aws.autoScaling(cluster.region()), group));
+        return cluster.autoScalingGroup().map(group -> new AutoScalingNodes(aws.autoScaling(cluster.region()), group));
     }
 
-    /** The snapshots in {@code bucket}. */
     public SnapshotStore snapshots(VaultSettings.Bucket bucket) {
         return new S3Bucket(aws, bucket, vault.vault(), clock());
     }
@@ -221,10 +214,14 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
 
     /** The flags that send clients to DR. */
     public List<TrafficFlag> flags() {
-        return vault.traffic().stream().flatMap(traffic -> traffic.flags().stream()).map(flag -> switch (flag) {
-            case Flag.InBucket it -> new S3FlagBucket(aws.s3(it.region()), it);
-            case Flag.InMetric it -> new CloudWatchTrafficFlag(aws.cloudWatch(it.region()), it);
-        }).toList();
+        return vault.traffic()
+                .stream()
+                .flatMap(traffic -> traffic.flags().stream())
+                .<TrafficFlag>map(flag -> switch (flag) {
+                    case Flag.InBucket it -> new S3FlagBucket(aws.s3(it.region()), it);
+                    case Flag.InMetric it -> new CloudWatchTrafficFlag(aws.cloudWatch(it.region()), it);
+                })
+                .toList();
     }
 
     /** The marks that keep home's servers stopped. One lies beside each traffic flag that is an object. */
@@ -239,8 +236,13 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
     }
 
     /** A secret of Secrets Manager in the region {@code at}. */
-    public StoredSecret secret(String at, String name) {
+    public SecretsManagerSecret secret(String at, String name) {
         return new SecretsManagerSecret(at, aws.secretsManager(at), name);
+    }
+
+    /** The state of a KMS key, as the key's own region reports it. */
+    public SealKeys.State keyState(String arn) {
+        return new KmsSealKeys(aws.kms(Arn.fromString(arn).region().orElse(region))).state(arn);
     }
 
     /** Checks whether DR could take over. Empty unless this region is the vantage in the DR region. */
@@ -250,9 +252,8 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
                 .filter(it -> it.region().equals(region) && it.role() == VaultSettings.Vantage.Role.DR)
                 .findFirst()
                 .map(_ -> new ReadinessCheck(region, vault, vaultClients, () -> capacity().size().max(),
-                        intent -> new SecretValues(aws.secretsManager(dr().region()))
-                                .exists(dr().login() + "/" + intent),
-                        evidence()::standby, drCatalog(), drProofs(), clock()));
+                        intent -> secret(dr().region(), dr().login() + "/" + intent).exists(), evidence()::standby,
+                        drCatalog(), drProofs(), clock()));
     }
 
     /** How DR's server is configured, as it was read last. Only home has a standby. */
@@ -262,8 +263,7 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
 
     /** Reads how DR's server is configured, and keeps it for {@link #standby} and {@link #readiness}. */
     public NodeConfiguration readStandby() {
-        NodeConfiguration read = new SsmCommands(aws::ssm, clock()).read(dr(), failover().configurationDocument(),
-                Duration.ofSeconds(90));
+        NodeConfiguration read = nodeCommands().read(dr(), failover().configurationDocument(), Duration.ofSeconds(90));
         evidence().put(read, clock().instant());
         return read;
     }
@@ -301,7 +301,6 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
                         "Raise its stage to observe or higher and deploy it"));
     }
 
-    /** The DR cluster. */
     public VaultSettings.Cluster dr() {
         return vault.dr()
                 .orElseThrow(() -> missing("has no DR cluster", "Configure the vault's dr part and deploy it"));

@@ -4,38 +4,73 @@ import io.vaultdr.cluster.NodeGroup;
 import io.vaultdr.cluster.NodeGroup.Instance;
 import io.vaultdr.cluster.NodeGroup.Lifecycle;
 import io.vaultdr.model.Failure;
-
+import io.vaultdr.promotion.Capacity;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 import software.amazon.awssdk.services.autoscaling.model.Activity;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingException;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
 
-import java.time.Instant;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-
 /**
- * The instances of an EC2 Auto Scaling group, and the lifecycle hooks that hold them.
+ * An EC2 Auto Scaling group: its size, its instances, and the lifecycle hooks that hold them.
  *
  * @see <a href="https://docs.aws.amazon.com/autoscaling/ec2/userguide/ec2-auto-scaling-lifecycle.html">The lifecycle of
  * an instance</a>
  */
-public record AutoScalingNodes(AutoScalingClient autoScaling, String group) implements NodeGroup {
+public record AutoScalingNodes(AutoScalingClient autoScaling, String group) implements Capacity, NodeGroup {
     private static final Pattern INSTANCE = Pattern.compile("\\bi-[0-9a-z]+");
 
-    @Override
-    public Seen read() {
-        AutoScalingGroup found = AwsCalls
+    /** The processes that terminate instances. */
+    private static final List<String> ENDING = List.of("Terminate", "ReplaceUnhealthy", "AZRebalance");
+
+    Optional<AutoScalingGroup> find() {
+        return AwsCalls
                 .read("read Auto Scaling group " + group,
                         () -> autoScaling.describeAutoScalingGroups(r -> r.autoScalingGroupNames(group)))
                 .autoScalingGroups()
                 .stream()
-                .findFirst()
-                .orElseThrow(() -> new Failure.Terminal("read Auto Scaling group " + group, "it doesn't exist",
-                        "Deploy the cluster's stack again"));
+                .findFirst();
+    }
+
+    private AutoScalingGroup require() {
+        return find().orElseThrow(() -> new Failure.Terminal("read Auto Scaling group " + group, "it doesn't exist",
+                "Correct its name in the configuration, or deploy the cluster's stack again"));
+    }
+
+    @Override
+    public Size size() {
+        AutoScalingGroup found = require();
+        return new Size(found.desiredCapacity(), found.maxSize());
+    }
+
+    @Override
+    public void want(int instances) {
+        AwsCalls.write("set the desired capacity of " + group + " to " + instances,
+                () -> autoScaling.setDesiredCapacity(
+                        r -> r.autoScalingGroupName(group).desiredCapacity(instances).honorCooldown(false)));
+    }
+
+    @Override
+    public void suspendTermination() {
+        AwsCalls.write("keep " + group + " from terminating instances",
+                () -> autoScaling.suspendProcesses(r -> r.autoScalingGroupName(group).scalingProcesses(ENDING)));
+    }
+
+    @Override
+    public void resumeTermination() {
+        AwsCalls.write("let " + group + " terminate instances again",
+                () -> autoScaling.resumeProcesses(r -> r.autoScalingGroupName(group).scalingProcesses(ENDING)));
+    }
+
+    @Override
+    public Seen read() {
+        AutoScalingGroup found = require();
         return new Seen(found.desiredCapacity(), found.instances()
                 .stream()
                 .map(it -> new Instance(it.instanceId(), it.availabilityZone(), lifecycle(it.lifecycleStateAsString()),

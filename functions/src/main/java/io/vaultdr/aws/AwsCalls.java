@@ -1,13 +1,10 @@
 package io.vaultdr.aws;
 
+import java.util.Optional;
+import java.util.function.Supplier;
 import software.amazon.awssdk.core.exception.SdkException;
 
-import java.util.function.Supplier;
-
-/**
- * Calls AWS, and turns the SDK's exceptions into {@link Failure}s. The adapter catches those that it expects, such as a
- * condition that isn't met.
- */
+/** Calls AWS, and turns the SDK's exceptions into {@link Failure}s. */
 final class AwsCalls {
     private AwsCalls() {}
 
@@ -16,9 +13,28 @@ final class AwsCalls {
         return call(tried, call, false, "Look at the cause. The call may be repeated");
     }
 
+    /** The same for something that may not exist. It is empty if the SDK throws {@code absent}. */
+    static <T> Optional<T> find(String tried, Class<? extends SdkException> absent, Supplier<T> call) {
+        return read(tried, () -> {
+            try {
+                return Optional.of(call.get());
+            } catch (SdkException e) {
+                if (absent.isInstance(e)) {
+                    return Optional.empty();
+                }
+                throw e;
+            }
+        });
+    }
+
     /** A call that changes something. Without an answer its outcome is unknown. */
     static <T> T write(String tried, Supplier<T> call) {
-        return call(tried, call, true, "Check whether it worked before you repeat it");
+        return write(tried, "Check whether it worked before you repeat it", call);
+    }
+
+    /** The same, where {@code next} says what to do after a failure. */
+    static <T> T write(String tried, String next, Supplier<T> call) {
+        return call(tried, call, true, next);
     }
 
     private static <T> T call(String tried, Supplier<T> call, boolean changes, String next) {

@@ -3,7 +3,6 @@ package io.vaultdr.aws;
 import io.vaultdr.drill.DrillGroup;
 import io.vaultdr.runtime.VaultSettings;
 
-import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 import software.amazon.awssdk.services.ssm.SsmClient;
 import software.amazon.awssdk.services.ssm.model.InstanceInformation;
 import software.amazon.awssdk.services.ssm.model.InstanceInformationStringFilter;
@@ -20,22 +19,16 @@ import java.util.List;
  * @see <a href=
  * "https://docs.aws.amazon.com/systems-manager/latest/APIReference/API_DescribeInstanceInformation.html">DescribeInstanceInformation</a>
  */
-public record DrillInstances(AutoScalingClient autoScaling, SsmClient ssm, String group, VaultSettings.Tag tag,
-        int port) implements DrillGroup {
+public record DrillInstances(AutoScalingNodes group, SsmClient ssm, VaultSettings.Tag tag, int port)
+        implements DrillGroup {
     @Override
     public void want(int instances) {
-        new AutoScalingGroups(autoScaling, group).want(instances);
+        group.want(instances);
     }
 
     @Override
     public int instances() {
-        return AwsCalls
-                .read("read Auto Scaling group " + group,
-                        () -> autoScaling.describeAutoScalingGroups(it -> it.autoScalingGroupNames(group)))
-                .autoScalingGroups()
-                .stream()
-                .mapToInt(it -> it.instances().size())
-                .sum();
+        return group.find().map(it -> it.instances().size()).orElse(0);
     }
 
     @Override

@@ -34,11 +34,7 @@ public final class DynamoDbEvidence implements EvidenceLog {
     private final LedgerTable table;
     private final List<String> vantages;
 
-    /**
-     * The evidence in {@code table}.
-     *
-     * @param vantages the regions of the vantages
-     */
+    /** The evidence in {@code table} from the regions {@code vantages}. */
     public DynamoDbEvidence(DynamoDbClient client, String table, List<String> vantages) {
         this.table = new LedgerTable(client, table);
         this.vantages = List.copyOf(vantages);
@@ -68,10 +64,7 @@ public final class DynamoDbEvidence implements EvidenceLog {
     @Override
     public Map<String, List<Observation>> between(long first, long last) {
         List<List<Observation>> found = Parallel.each(vantages,
-                vantage -> table.between(evidence(vantage), first, last)
-                        .stream()
-                        .map(item -> table.body(Observation.class, item))
-                        .toList());
+                vantage -> table.between(evidence(vantage), first, last, Observation.class));
         Map<String, List<Observation>> byVantage = new LinkedHashMap<>();
         for (int i = 0; i < found.size(); i++) {
             byVantage.put(vantages.get(i), found.get(i));
@@ -83,16 +76,14 @@ public final class DynamoDbEvidence implements EvidenceLog {
     public void put(Readiness readiness) {
         Map<String, AttributeValue> item = item(readiness(readiness.vantage()), 0, readiness);
         item.put("expires", number(readiness.at().plus(LIFE).getEpochSecond()));
-        AwsCalls.write("write the DR side's readiness",
-                () -> table.client().putItem(request -> request.tableName(table.name()).item(item)));
+        table.put("write the DR side's readiness", item);
     }
 
     @Override
     public List<Readiness> readiness() {
-        return Parallel.each(vantages, vantage -> table.get(readiness(vantage), 0))
+        return Parallel.each(vantages, vantage -> table.get(readiness(vantage), 0, Readiness.class))
                 .stream()
                 .flatMap(Optional::stream)
-                .map(item -> table.body(Readiness.class, item))
                 .toList();
     }
 
@@ -100,13 +91,12 @@ public final class DynamoDbEvidence implements EvidenceLog {
     public void put(NodeConfiguration standby, Instant at) {
         Map<String, AttributeValue> item = item(STANDBY, 0, standby);
         item.put("expires", number(at.plus(CONFIGURED).getEpochSecond()));
-        AwsCalls.write("write the DR side's configuration",
-                () -> table.client().putItem(request -> request.tableName(table.name()).item(item)));
+        table.put("write the DR side's configuration", item);
     }
 
     @Override
     public Optional<NodeConfiguration> standby() {
-        return table.get(STANDBY, 0).map(item -> table.body(NodeConfiguration.class, item));
+        return table.get(STANDBY, 0, NodeConfiguration.class);
     }
 
     /** The partitions that only this vantage writes. */

@@ -51,7 +51,6 @@ public final class DynamoDbLedger implements Ledger {
     private final LedgerTable table;
     private final VaultId vault;
 
-    /** The ledger of {@code vault} in {@code table}. */
     public DynamoDbLedger(DynamoDbClient client, String table, VaultId vault) {
         this.table = new LedgerTable(client, table);
         this.vault = vault;
@@ -59,19 +58,17 @@ public final class DynamoDbLedger implements Ledger {
 
     @Override
     public VaultState state() {
-        return table.get(STATE, 0)
-                .map(item -> table.body(VaultState.class, item))
-                .orElseGet(() -> VaultState.initial(vault));
+        return table.get(STATE, 0, VaultState.class).orElseGet(() -> VaultState.initial(vault));
     }
 
     @Override
     public Optional<Incident> incident(Epoch epoch) {
-        return table.get(INCIDENT, epoch.value()).map(item -> table.body(Incident.class, item));
+        return table.get(INCIDENT, epoch.value(), Incident.class);
     }
 
     @Override
     public List<Incident> incidents(int limit) {
-        return table.newest(INCIDENT, limit).stream().map(item -> table.body(Incident.class, item)).toList();
+        return table.newest(INCIDENT, limit, Incident.class);
     }
 
     @Override
@@ -89,7 +86,8 @@ public final class DynamoDbLedger implements Ledger {
 
     @Override
     public Incident update(Epoch epoch, UnaryOperator<Incident> change) {
-        return contended("update incident " + vault + "-" + epoch, () -> replaced(current(state(), epoch), change));
+        return contended("update incident " + vault + "-" + epoch,
+                () -> replaced(current(state(), epoch, () -> incident(epoch)), change));
     }
 
     @Override
@@ -139,7 +137,7 @@ public final class DynamoDbLedger implements Ledger {
 
     @Override
     public Optional<Assessment> assessment() {
-        return table.get(ASSESSMENT, 0).map(item -> table.body(Assessment.class, item));
+        return table.get(ASSESSMENT, 0, Assessment.class);
     }
 
     @Override
@@ -153,8 +151,7 @@ public final class DynamoDbLedger implements Ledger {
     public void storeTaskToken(Epoch epoch, Secret token) {
         Map<String, AttributeValue> item = new HashMap<>(key(TOKEN, epoch.value()));
         item.put("body", LedgerTable.text(token.reveal()));
-        AwsCalls.write("store the task token of incident " + vault + "-" + epoch,
-                () -> table.client().putItem(request -> request.tableName(table.name()).item(item)));
+        table.put("store the task token of incident " + vault + "-" + epoch, item);
     }
 
     @Override
@@ -173,7 +170,7 @@ public final class DynamoDbLedger implements Ledger {
 
     @Override
     public List<HistoryLine> history(int limit) {
-        return table.newest(HISTORY, limit).stream().map(item -> table.body(HistoryLine.class, item)).toList();
+        return table.newest(HISTORY, limit, HistoryLine.class);
     }
 
     private boolean append(Map<String, AttributeValue> item) {
@@ -188,10 +185,6 @@ public final class DynamoDbLedger implements Ledger {
                 return false;
             }
         });
-    }
-
-    private Incident current(VaultState state, Epoch epoch) {
-        return current(state, epoch, () -> incident(epoch));
     }
 
     /** The open incident {@code epoch}, which must be the vault's newest. */

@@ -11,18 +11,10 @@ import software.amazon.awssdk.services.kms.model.SigningAlgorithmSpec;
 /**
  * Signs with an asymmetric KMS key, ECC_NIST_P256.
  *
+ * @param arn the ARN of the key or of its alias
  * @see <a href="https://docs.aws.amazon.com/kms/latest/APIReference/API_Sign.html">Sign</a>
  */
-public final class KmsSigner implements Signer {
-    private final KmsClient kms;
-    private final String key;
-
-    /** Signs with {@code key}, the ARN of a key or of its alias. */
-    public KmsSigner(KmsClient kms, String key) {
-        this.kms = kms;
-        this.key = key;
-    }
-
+public record KmsSigner(KmsClient kms, String arn) implements Signer {
     @Override
     public String key() {
         // An alias may point to another key later.
@@ -31,8 +23,8 @@ public final class KmsSigner implements Signer {
 
     @Override
     public byte[] sign(byte[] sha256) {
-        return AwsCalls.read("sign with " + key,
-                () -> kms.sign(request -> request.keyId(key)
+        return AwsCalls.read("sign with " + arn,
+                () -> kms.sign(request -> request.keyId(arn)
                         .message(SdkBytes.fromByteArray(sha256))
                         .messageType(MessageType.DIGEST)
                         .signingAlgorithm(SigningAlgorithmSpec.ECDSA_SHA_256)).signature().asByteArray());
@@ -44,6 +36,6 @@ public final class KmsSigner implements Signer {
     }
 
     private GetPublicKeyResponse described() {
-        return AwsCalls.read("get the public key of " + key, () -> kms.getPublicKey(request -> request.keyId(key)));
+        return AwsCalls.read("get the public key of " + arn, () -> kms.getPublicKey(request -> request.keyId(arn)));
     }
 }

@@ -50,7 +50,7 @@ public record LambdaTakeSnapshots(AwsClients clients, DrillSettings settings) im
         String region = Arn.fromString(arn).region().orElseThrow();
         Map<String, Object> asked = Event.asking(Map.of());
         asked.put("time", minute.toString());
-        byte[] event = Json.MAPPER.valueToTree(asked).toString().getBytes(StandardCharsets.UTF_8);
+        byte[] event = Json.text(asked).getBytes(StandardCharsets.UTF_8);
         SdkHttpRequest request = SdkHttpRequest.builder()
                 .method(SdkHttpMethod.POST)
                 .uri(URI.create(endpoint(region) + "/2015-03-31/functions/"

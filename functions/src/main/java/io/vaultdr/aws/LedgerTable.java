@@ -36,18 +36,14 @@ record LedgerTable(DynamoDbClient client, String name) {
     /** An item that holds {@code record}. */
     static Map<String, AttributeValue> item(String partition, long sort, Object record) {
         Map<String, AttributeValue> item = new HashMap<>(key(partition, sort));
-        try {
-            item.put("body", text(Json.MAPPER.writeValueAsString(record)));
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("a " + record.getClass() + " is not JSON", e);
-        }
+        item.put("body", text(Json.text(record)));
         return item;
     }
 
     /** An item that holds version {@code version} of {@code record}. */
     static Map<String, AttributeValue> item(String partition, long sort, Object record, long version) {
         ObjectNode body = Json.MAPPER.valueToTree(record);
-        Map<String, AttributeValue> item = new HashMap<>(item(partition, sort, body.put("version", version)));
+        Map<String, AttributeValue> item = item(partition, sort, body.put("version", version));
         item.put("version", number(version));
         return item;
     }
@@ -64,7 +60,7 @@ record LedgerTable(DynamoDbClient client, String name) {
     }
 
     /** The record in {@code item}. */
-    <T> T body(Class<T> type, Map<String, AttributeValue> item) {
+    private <T> T body(Class<T> type, Map<String, AttributeValue> item) {
         try {
             return Json.MAPPER.readValue(required(item, "body").s(), type);
         } catch (JsonProcessingException e) {
@@ -75,6 +71,16 @@ record LedgerTable(DynamoDbClient client, String name) {
         }
     }
 
+    /** Writes {@code item}, whatever is there. */
+    void put(String tried, Map<String, AttributeValue> item) {
+        AwsCalls.write(tried, () -> client.putItem(request -> request.tableName(name).item(item)));
+    }
+
+    /** The record at that key, read consistently. */
+    <T> Optional<T> get(String partition, long sort, Class<T> type) {
+        return get(partition, sort).map(item -> body(type, item));
+    }
+
     /** The item at that key, read consistently. */
     Optional<Map<String, AttributeValue>> get(String partition, long sort) {
         Map<String, AttributeValue> item = AwsCalls.read("read " + partition + "/" + sort + " of table " + name,
@@ -83,29 +89,24 @@ record LedgerTable(DynamoDbClient client, String name) {
         return item.isEmpty() ? Optional.empty() : Optional.of(item);
     }
 
-    /** The newest items of a partition, newest first. */
-    List<Map<String, AttributeValue>> newest(String partition, int limit) {
+    /** The newest records of a partition, newest first. */
+    <T> List<T> newest(String partition, int limit, Class<T> type) {
         return AwsCalls.read("read the newest of " + partition + " of table " + name,
                 () -> client.query(query().keyConditionExpression("pk = :pk")
                         .expressionAttributeValues(Map.of(":pk", text(partition)))
                         .scanIndexForward(false)
                         .limit(limit)
-                        .build()).items());
+                        .build()).items().stream().map(item -> body(type, item)).toList());
     }
 
-    /** The items of a partition with sort keys in {@code [first, last]}, in their order. */
-    List<Map<String, AttributeValue>> between(String partition, long first, long last) {
-        return AwsCalls
-                .read("read " + partition + " from " + first + " to " + last + " of table " + name,
-                        () -> client
-                                .queryPaginator(
-                                        query().keyConditionExpression("pk = :pk AND sk BETWEEN :first AND :last")
-                                                .expressionAttributeValues(Map.of(":pk", text(partition), ":first",
-                                                        number(first), ":last", number(last)))
-                                                .build())
-                                .items()
-                                .stream()
-                                .toList());
+    /** The records of a partition with sort keys in {@code [first, last]}, in their order. */
+    <T> List<T> between(String partition, long first, long last, Class<T> type) {
+        QueryRequest query = query().keyConditionExpression("pk = :pk AND sk BETWEEN :first AND :last")
+                .expressionAttributeValues(
+                        Map.of(":pk", text(partition), ":first", number(first), ":last", number(last)))
+                .build();
+        return AwsCalls.read("read " + partition + " from " + first + " to " + last + " of table " + name,
+                () -> client.queryPaginator(query).items().stream().map(item -> body(type, item)).toList());
     }
 
     private QueryRequest.Builder query() {

@@ -6,7 +6,6 @@ import io.vaultdr.runtime.Deadline;
 import io.vaultdr.runtime.VaultSettings;
 import io.vaultdr.traffic.WeightedRecords;
 
-import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.route53.Route53Client;
 import software.amazon.awssdk.services.route53.model.Change;
 import software.amazon.awssdk.services.route53.model.ChangeAction;
@@ -16,7 +15,6 @@ import software.amazon.awssdk.services.route53.model.ResourceRecordSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 
 /** Weighted records in Amazon Route 53. Its control plane is in us-east-1 and may be down. */
 public record Route53Records(Route53Client route53, VaultSettings.Traffic traffic) implements WeightedRecords {
@@ -34,7 +32,7 @@ public record Route53Records(Route53Client route53, VaultSettings.Traffic traffi
     public void turnTo(Side side, Deadline deadline) {
         List<ResourceRecordSet> sets = sets();
         String change = change(upsert(of(sets, side), ALL), upsert(of(sets, side.other()), 0));
-        if (deadline.poll(POLL, () -> inSync(change) ? Optional.of(change) : Optional.empty()).isEmpty()) {
+        if (!deadline.await(POLL, () -> inSync(change))) {
             throw new Failure.OutcomeUnknown("change the weights of " + traffic.recordName(),
                     "change " + change + " was accepted, but not all servers have it yet",
                     "Check it with: aws route53 get-change --id " + change);
@@ -42,24 +40,18 @@ public record Route53Records(Route53Client route53, VaultSettings.Traffic traffi
     }
 
     private String change(Change serving, Change other) {
-        try {
-            return route53.changeResourceRecordSets(request -> request.hostedZoneId(traffic.hostedZoneId())
-                    .changeBatch(batch -> batch.changes(serving, other))
-                    .overrideConfiguration(c -> c.apiCallTimeout(CALL))).changeInfo().id();
-        } catch (SdkException e) {
-            throw AwsFailures.of("change the weights of " + traffic.recordName(), e, true,
-                    "The same weights may be written again.");
-        }
+        return AwsCalls.write("change the weights of " + traffic.recordName(), "The same weights may be written again.",
+                () -> route53.changeResourceRecordSets(request -> request.hostedZoneId(traffic.hostedZoneId())
+                        .changeBatch(batch -> batch.changes(serving, other))
+                        .overrideConfiguration(c -> c.apiCallTimeout(CALL))).changeInfo().id());
     }
 
     private boolean inSync(String change) {
-        try {
-            return route53.getChange(request -> request.id(change).overrideConfiguration(c -> c.apiCallTimeout(CALL)))
-                    .changeInfo()
-                    .status() == ChangeStatus.INSYNC;
-        } catch (SdkException e) {
-            throw AwsFailures.of("check change " + change, e, true, "The change itself was accepted.");
-        }
+        return AwsCalls.write("check change " + change, "The change itself was accepted.",
+                () -> route53
+                        .getChange(request -> request.id(change).overrideConfiguration(c -> c.apiCallTimeout(CALL)))
+                        .changeInfo()
+                        .status() == ChangeStatus.INSYNC);
     }
 
     private List<ResourceRecordSet> sets() {

@@ -2,17 +2,13 @@ package io.vaultdr.aws;
 
 import io.vaultdr.model.Failure;
 import io.vaultdr.runtime.VaultSettings;
-
-import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.GlacierJobParameters;
-import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
-import software.amazon.awssdk.services.s3.model.Tier;
-
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.Tier;
 
 /**
  * Restores archives of one bucket from Glacier classes. S3 makes a copy for some days; the object keeps its storage
@@ -26,18 +22,9 @@ import java.util.regex.Pattern;
  * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/restoring-objects.html">Restoring an archived
  * object</a>
  */
-public final class S3Archives {
+public record S3Archives(AwsClients clients, VaultSettings.Bucket bucket) {
     private static final Set<String> FROZEN = Set.of("GLACIER", "DEEP_ARCHIVE");
     private static final Pattern EXPIRY = Pattern.compile("expiry-date=\"([^\"]+)\"");
-
-    private final S3Client s3;
-    private final S3Json objects;
-
-    /** The archives in {@code bucket}; nothing is asked yet. */
-    public S3Archives(AwsClients clients, VaultSettings.Bucket bucket) {
-        this.s3 = clients.s3(bucket);
-        this.objects = new S3Json(s3, bucket);
-    }
 
     /** How an archive can be read. */
     public sealed interface State {
@@ -57,17 +44,8 @@ public final class S3Archives {
     }
 
     public Optional<State> state(String key) {
-        return AwsCalls.read("look at " + objects.name(key), () -> {
-            try {
-                return Optional.of(state(s3.headObject(
-                        r -> r.bucket(objects.bucket().name()).key(key).overrideConfiguration(S3Json.LIMIT))));
-            } catch (AwsServiceException e) {
-                if (e.statusCode() == 404) {
-                    return Optional.empty();
-                }
-                throw e;
-            }
-        });
+        return AwsCalls.find("look at " + bucket.uri(key), NoSuchKeyException.class, () -> state(clients.s3(bucket)
+                .headObject(r -> r.bucket(bucket.name()).key(key).overrideConfiguration(S3Json.LIMIT))));
     }
 
     private static State state(HeadObjectResponse head) {
@@ -85,17 +63,16 @@ public final class S3Archives {
     /**
      * Asks S3 to restore the archive {@code key}. Returns at once.
      *
-     * @param tier {@code Standard}, {@code Bulk} or {@code Expedited}; the last not from {@code
-     *     DEEP_ARCHIVE}
+     * @param tier {@code Standard}, {@code Bulk} or {@code Expedited}; the last isn't possible from Deep Archive
      * @param days how long the copy stays
      * @throws Failure.Terminal if S3 refuses, for example because it restores it already
      * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_RestoreObject.html">RestoreObject</a>
      */
     public void thaw(String key, String tier, int days) {
-        AwsCalls.write("bring back " + objects.name(key), () -> s3.restoreObject(r -> r.bucket(objects.bucket().name())
-                .key(key)
-                .restoreRequest(it -> it.days(days)
-                        .glacierJobParameters(GlacierJobParameters.builder().tier(Tier.fromValue(tier)).build()))
-                .overrideConfiguration(S3Json.LIMIT)));
+        AwsCalls.write("bring back " + bucket.uri(key), () -> clients.s3(bucket)
+                .restoreObject(r -> r.bucket(bucket.name())
+                        .key(key)
+                        .restoreRequest(it -> it.days(days).glacierJobParameters(job -> job.tier(Tier.fromValue(tier))))
+                        .overrideConfiguration(S3Json.LIMIT)));
     }
 }

@@ -3,16 +3,13 @@ package io.vaultdr.aws;
 import io.vaultdr.model.Failure;
 import io.vaultdr.recovery.Artifacts;
 import io.vaultdr.runtime.ProofSettings;
-
-import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestInputStream;
@@ -22,6 +19,8 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 
 /**
  * Programs from S3, kept on disk between invocations. A file that is there already is hashed again, unless this process
@@ -34,7 +33,7 @@ public final class S3Artifacts implements Artifacts {
 
     private record Seen(Optional<Object> identity, long bytes, FileTime changed) {
         static Seen of(Path file) throws IOException {
-            var is = Files.readAttributes(file, java.nio.file.attribute.BasicFileAttributes.class);
+            var is = Files.readAttributes(file, BasicFileAttributes.class);
             return new Seen(Optional.ofNullable(is.fileKey()), is.size(), is.lastModifiedTime());
         }
     }
@@ -51,18 +50,24 @@ public final class S3Artifacts implements Artifacts {
         try {
             Files.createDirectories(directory,
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            if (Files.exists(program) && hash(program).equals(artifact.sha256())) {
+            if (Files.exists(program) && intact(program, artifact.sha256())) {
                 return new Fetched.At(program);
             }
             Path part = directory.resolve(artifact.sha256() + ".part");
             Files.deleteIfExists(part);
-            Optional<String> read = load(artifact, part);
-            if (read.isEmpty()) {
+            Optional<InputStream> stored = AwsCalls.find("read s3://" + artifact.bucket() + "/" + artifact.key(),
+                    NoSuchKeyException.class,
+                    () -> s3.getObject(get -> get.bucket(artifact.bucket()).key(artifact.key())));
+            if (stored.isEmpty()) {
                 return new Fetched.Missing();
             }
-            if (!read.get().equals(artifact.sha256())) {
+            String sha256;
+            try (InputStream in = stored.get(); OutputStream out = Files.newOutputStream(part)) {
+                sha256 = copy(in, out);
+            }
+            if (!sha256.equals(artifact.sha256())) {
                 Files.delete(part);
-                return new Fetched.Differs(read.get());
+                return new Fetched.Differs(sha256);
             }
             Files.setPosixFilePermissions(part, PosixFilePermissions.fromString("rwx------"));
             Files.move(part, program, StandardCopyOption.ATOMIC_MOVE);
@@ -74,52 +79,24 @@ public final class S3Artifacts implements Artifacts {
         }
     }
 
-    private String hash(Path program) throws IOException {
+    private boolean intact(Path program, String sha256) throws IOException {
         Seen now = Seen.of(program);
         if (!now.equals(hashed.get(program))) {
             try (InputStream in = Files.newInputStream(program)) {
-                String sha256 = copied(in, OutputStream.nullOutputStream());
-                if (!sha256.equals(program.getFileName().toString())) {
-                    return sha256;
+                if (!copy(in, OutputStream.nullOutputStream()).equals(sha256)) {
+                    return false;
                 }
             }
             hashed.put(program, now);
         }
-        return program.getFileName().toString();
+        return true;
     }
 
-    private Optional<String> load(ProofSettings.Artifact artifact, Path file) throws IOException {
-        try (InputStream in = AwsCalls.read("read s3://" + artifact.bucket() + "/" + artifact.key(),
-                () -> stored(artifact)); OutputStream out = Files.newOutputStream(file)) {
-            return Optional.of(copied(in, out));
-        } catch (Absent e) {
-            return Optional.empty();
-        }
-    }
-
-    private InputStream stored(ProofSettings.Artifact artifact) {
-        try {
-            return s3.getObject(get -> get.bucket(artifact.bucket()).key(artifact.key()));
-        } catch (NoSuchKeyException e) {
-            throw new Absent();
-        }
-    }
-
-    /** Not an SDK failure any more, so that it passes {@link AwsCalls}. */
-    private static final class Absent extends RuntimeException {
-        Absent() {
-            super(null, null, false, false);
-        }
-    }
-
-    private static String copied(InputStream in, OutputStream out) throws IOException {
+    /** Returns the SHA-256 of what it copied. */
+    private static String copy(InputStream in, OutputStream out) throws IOException {
         try {
             MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-            byte[] block = new byte[1 << 20];
-            DigestInputStream hashing = new DigestInputStream(in, sha256);
-            for (int count = hashing.read(block); count >= 0; count = hashing.read(block)) {
-                out.write(block, 0, count);
-            }
+            new DigestInputStream(in, sha256).transferTo(out);
             return HexFormat.of().formatHex(sha256.digest());
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java runtime has SHA-256", e);

@@ -11,24 +11,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** When manifests were written into a bucket, as S3 says. */
-public final class S3CommitTimes implements CommitTimes {
-    private final S3Client s3;
-    private final VaultSettings.Bucket bucket;
-
-    public S3CommitTimes(S3Client s3, VaultSettings.Bucket bucket) {
-        this.s3 = s3;
-        this.bucket = bucket;
-    }
-
+public record S3CommitTimes(S3Client s3, VaultSettings.Bucket bucket) implements CommitTimes {
     @Override
     public Optional<Instant> committedAt(String id) {
         String key = Manifest.key(id);
-        return AwsCalls.read("look for s3://" + bucket.name() + "/" + key, () -> {
-            try {
-                return Optional.of(s3.headObject(r -> r.bucket(bucket.name()).key(key)).lastModified());
-            } catch (NoSuchKeyException e) {
-                return Optional.empty();
-            }
-        });
+        return AwsCalls.find("look for " + bucket.uri(key), NoSuchKeyException.class,
+                () -> s3.headObject(r -> r.bucket(bucket.name()).key(key)).lastModified());
     }
 }

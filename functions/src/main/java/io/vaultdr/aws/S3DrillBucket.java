@@ -13,26 +13,13 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import java.util.Optional;
 
 /** The drills' bucket, whose default retention locks what is written into it. */
-public final class S3DrillBucket implements DrillBucket {
+public record S3DrillBucket(S3Client s3, VaultSettings.Bucket bucket) implements DrillBucket {
     private static final int PRECONDITION_FAILED = 412;
-
-    private final S3Client s3;
-    private final VaultSettings.Bucket bucket;
-
-    public S3DrillBucket(S3Client s3, VaultSettings.Bucket bucket) {
-        this.s3 = s3;
-        this.bucket = bucket;
-    }
 
     @Override
     public Optional<byte[]> read(String key) {
-        return AwsCalls.read("read " + place(key), () -> {
-            try {
-                return Optional.of(s3.getObjectAsBytes(r -> r.bucket(bucket.name()).key(key)).asByteArray());
-            } catch (NoSuchKeyException e) {
-                return Optional.empty();
-            }
-        });
+        return AwsCalls.find("read " + place(key), NoSuchKeyException.class,
+                () -> s3.getObjectAsBytes(r -> r.bucket(bucket.name()).key(key)).asByteArray());
     }
 
     @Override
@@ -60,6 +47,6 @@ public final class S3DrillBucket implements DrillBucket {
 
     @Override
     public String place(String key) {
-        return "s3://" + bucket.name() + "/" + key;
+        return bucket.uri(key);
     }
 }

@@ -39,14 +39,10 @@ record S3Json(S3Client s3, VaultSettings.Bucket bucket) {
 
     /** Reads {@code key}; empty if there is no such object. */
     <T> Optional<Stored<T>> read(String key, Class<T> type) {
-        return AwsCalls.read("read " + name(key), () -> {
+        return AwsCalls.find("read " + name(key), NoSuchKeyException.class, () -> {
+            var object = s3.getObjectAsBytes(get -> get.bucket(bucket.name()).key(key).overrideConfiguration(LIMIT));
             try {
-                var object = s3
-                        .getObjectAsBytes(get -> get.bucket(bucket.name()).key(key).overrideConfiguration(LIMIT));
-                return Optional
-                        .of(new Stored<>(Json.MAPPER.readValue(object.asByteArray(), type), object.response().eTag()));
-            } catch (NoSuchKeyException e) {
-                return Optional.empty();
+                return new Stored<>(Json.MAPPER.readValue(object.asByteArray(), type), object.response().eTag());
             } catch (IOException e) {
                 throw new Failure.Terminal("read " + name(key), "it is no " + type.getSimpleName() + " of this version",
                         "Look at the object and its earlier versions", e);
@@ -78,21 +74,15 @@ record S3Json(S3Client s3, VaultSettings.Bucket bucket) {
     }
 
     private String put(String key, Object value, UnaryOperator<PutObjectRequest.Builder> more) {
-        byte[] json;
-        try {
-            json = Json.MAPPER.writeValueAsBytes(value);
-        } catch (IOException e) {
-            throw new IllegalStateException("a record always becomes JSON", e);
-        }
         return s3.putObject(more.apply(PutObjectRequest.builder()
                 .bucket(bucket.name())
                 .key(key)
                 .contentType("application/json")
                 .checksumAlgorithm(ChecksumAlgorithm.CRC32)
-                .overrideConfiguration(LIMIT)).build(), RequestBody.fromBytes(json)).eTag();
+                .overrideConfiguration(LIMIT)).build(), RequestBody.fromString(Json.text(value))).eTag();
     }
 
     String name(String key) {
-        return "s3://" + bucket.name() + "/" + key;
+        return bucket.uri(key);
     }
 }

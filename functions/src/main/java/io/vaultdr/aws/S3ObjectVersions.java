@@ -9,25 +9,25 @@ import io.vaultdr.runtime.Parallel;
 import io.vaultdr.runtime.VaultSettings;
 import io.vaultdr.snapshot.Manifest;
 import io.vaultdr.snapshot.Proof;
-
-import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.DeleteObjectsResponse;
-import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
-import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
-import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
-import software.amazon.awssdk.services.s3.model.ObjectLockEnabled;
-import software.amazon.awssdk.services.s3.model.ObjectLockLegalHoldStatus;
-import software.amazon.awssdk.services.s3.model.S3Error;
-import software.amazon.awssdk.services.s3.model.Tag;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.DeleteObjectsResponse;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.ObjectLockEnabled;
+import software.amazon.awssdk.services.s3.model.ObjectLockLegalHoldStatus;
+import software.amazon.awssdk.services.s3.model.S3Error;
+import software.amazon.awssdk.services.s3.model.Tag;
 
 /** A vault's objects in one S3 bucket, with all their versions. */
 public final class S3ObjectVersions implements ObjectVersions {
@@ -44,7 +44,6 @@ public final class S3ObjectVersions implements ObjectVersions {
     private final VaultId vault;
     private final S3Json objects;
 
-    /** The objects of {@code vault} in {@code bucket}; nothing is asked yet. */
     public S3ObjectVersions(AwsClients clients, VaultSettings.Bucket bucket, VaultId vault) {
         this.s3 = clients.s3(bucket);
         this.bucket = bucket;
@@ -128,25 +127,19 @@ public final class S3ObjectVersions implements ObjectVersions {
      */
     @Override
     public Optional<Hold> hold(Version version, Instant now) {
-        return AwsCalls.read("look what holds " + objects.name(version.key()), () -> {
-            try {
-                HeadObjectResponse head = s3.headObject(r -> r.bucket(bucket.name())
+        return AwsCalls.find("look what holds " + objects.name(version.key()), NoSuchKeyException.class,
+                () -> s3.headObject(r -> r.bucket(bucket.name())
                         .key(version.key())
                         .versionId(version.versionId())
-                        .overrideConfiguration(S3Json.LIMIT));
-                if (head.objectLockLegalHoldStatus() == ObjectLockLegalHoldStatus.ON) {
-                    return Optional.of(Hold.LEGAL_HOLD);
-                }
-                return head.objectLockRetainUntilDate() != null && head.objectLockRetainUntilDate().isAfter(now)
-                        ? Optional.of(Hold.LOCKED)
-                        : Optional.empty();
-            } catch (AwsServiceException e) {
-                if (e.statusCode() == 404) {
-                    return Optional.empty();
-                }
-                throw e;
-            }
-        });
+                        .overrideConfiguration(S3Json.LIMIT)))
+                .flatMap(head -> hold(head, now));
+    }
+
+    private static Optional<Hold> hold(HeadObjectResponse head, Instant now) {
+        if (head.objectLockLegalHoldStatus() == ObjectLockLegalHoldStatus.ON) {
+            return Optional.of(Hold.LEGAL_HOLD);
+        }
+        return Optional.ofNullable(head.objectLockRetainUntilDate()).filter(now::isBefore).map(_ -> Hold.LOCKED);
     }
 
     /**
@@ -157,10 +150,7 @@ public final class S3ObjectVersions implements ObjectVersions {
     @Override
     public Map<Version, String> delete(List<Version> versions) {
         Map<Version, String> refused = new HashMap<>();
-        for (int from = 0; from < versions.size(); from += BATCH) {
-            List<Version> batch = versions.subList(from, Math.min(versions.size(), from + BATCH));
-            refused.putAll(refused(batch));
-        }
+        versions.stream().gather(Gatherers.windowFixed(BATCH)).map(this::refused).forEach(refused::putAll);
         return refused;
     }
 
@@ -173,9 +163,7 @@ public final class S3ObjectVersions implements ObjectVersions {
         for (S3Error error : answer.errors()) {
             batch.stream()
                     .filter(version -> version.key().equals(error.key()))
-                    .filter(version -> Optional.ofNullable(error.versionId())
-                            .filter(id -> !id.equals(version.versionId()))
-                            .isEmpty())
+                    .filter(version -> error.versionId() == null || error.versionId().equals(version.versionId()))
                     .forEach(version -> refused.put(version, error.code()));
         }
         return refused;

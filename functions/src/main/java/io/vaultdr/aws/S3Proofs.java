@@ -15,19 +15,16 @@ import java.util.Optional;
  */
 public final class S3Proofs implements Proofs, ProofClaims {
     private final S3Json objects;
-    private final VaultSettings.Bucket bucket;
     private final Clock clock;
 
-    /** The proofs in {@code bucket}; nothing is asked yet. */
     public S3Proofs(AwsClients clients, VaultSettings.Bucket bucket, Clock clock) {
         this.objects = new S3Json(clients.s3(bucket), bucket);
-        this.bucket = bucket;
         this.clock = clock;
     }
 
     @Override
     public String region() {
-        return bucket.region();
+        return objects.bucket().region();
     }
 
     @Override

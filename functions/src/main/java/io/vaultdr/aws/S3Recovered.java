@@ -10,18 +10,10 @@ import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 
 /** Recovered secrets in a bucket whose default encryption is KMS, and whose objects live a day. */
-public final class S3Recovered implements SecretRecovery.RecoveredObjects {
-    private final S3Client s3;
-    private final VaultSettings.Bucket bucket;
-
-    public S3Recovered(AwsClients clients, VaultSettings.Bucket bucket) {
-        this.s3 = clients.s3(bucket);
-        this.bucket = bucket;
-    }
-
+public record S3Recovered(S3Client s3, VaultSettings.Bucket bucket) implements SecretRecovery.RecoveredObjects {
     @Override
     public void put(String key, byte[] json) {
-        String name = "s3://" + bucket.name() + "/" + key;
+        String name = bucket.uri(key);
         PutObjectResponse written = AwsCalls.write("write " + name,
                 () -> s3.putObject(it -> it.bucket(bucket.name()).key(key).contentType("application/json"),
                         RequestBody.fromBytes(json)));

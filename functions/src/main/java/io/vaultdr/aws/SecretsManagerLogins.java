@@ -50,7 +50,7 @@ public record SecretsManagerLogins(String region, SecretsManagerClient secrets, 
 
     @Override
     public Secret value(Intent intent) {
-        return new SecretValues(secrets).apply(name(intent))
+        return new SecretsManagerSecret(region, secrets, name(intent)).value()
                 .orElseThrow(() -> new Failure.Retryable("read the secret " + name(intent),
                         "it existed a moment ago and is gone", "The next run looks for it again"));
     }

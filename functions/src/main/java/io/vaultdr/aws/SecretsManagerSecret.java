@@ -2,10 +2,9 @@ package io.vaultdr.aws;
 
 import io.vaultdr.cluster.StoredSecret;
 import io.vaultdr.model.Secret;
-
-import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
-
 import java.util.Optional;
+import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
+import software.amazon.awssdk.services.secretsmanager.model.ResourceNotFoundException;
 
 /**
  * A secret in Secrets Manager of one region.
@@ -13,9 +12,22 @@ import java.util.Optional;
  * @param secrets of {@code region}
  */
 public record SecretsManagerSecret(String region, SecretsManagerClient secrets, String name) implements StoredSecret {
+    /** Whether the secret exists. Its value isn't read. */
+    public boolean exists() {
+        return AwsCalls
+                .find("look for secret " + name, ResourceNotFoundException.class,
+                        () -> secrets.describeSecret(it -> it.secretId(name)))
+                .filter(found -> found.deletedDate() == null)
+                .isPresent();
+    }
+
     @Override
     public Optional<Secret> value() {
-        return new SecretValues(secrets).apply(name);
+        return AwsCalls
+                .find("read the secret " + name, ResourceNotFoundException.class,
+                        () -> secrets.getSecretValue(it -> it.secretId(name)))
+                .map(found -> found.secretString())
+                .map(Secret::of);
     }
 
     /**

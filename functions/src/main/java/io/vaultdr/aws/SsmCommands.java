@@ -9,7 +9,6 @@ import io.vaultdr.runtime.Json;
 import io.vaultdr.runtime.VaultSettings;
 import io.vaultdr.snapshot.NodeConfiguration;
 
-import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.ssm.SsmClient;
 import software.amazon.awssdk.services.ssm.model.CommandInvocation;
 import software.amazon.awssdk.services.ssm.model.CommandInvocationStatus;
@@ -20,7 +19,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -108,10 +106,10 @@ public record SsmCommands(Function<String, SsmClient> clients, Clock clock, Dura
 
     private List<Run> await(SsmClient ssm, String command, Duration limit) {
         Deadline all = new Deadline(clock, clock.instant().plus(limit));
-        if (all.within(APPEAR).poll(POLL, () -> some(invocations(ssm, command))).isEmpty()) {
+        if (!all.within(APPEAR).await(POLL, () -> !invocations(ssm, command).isEmpty())) {
             return List.of();
         }
-        all.poll(POLL, () -> over(invocations(ssm, command)));
+        all.await(POLL, () -> invocations(ssm, command).stream().allMatch(it -> over(it.status())));
         return invocations(ssm, command).stream().map(SsmCommands::run).toList();
     }
 
@@ -120,39 +118,25 @@ public record SsmCommands(Function<String, SsmClient> clients, Clock clock, Dura
                 .orElseThrow(() -> new Failure.Terminal("run " + document,
                         "the configuration of " + cluster.region() + " names no instance tag",
                         "Configure one and deploy again"));
-        try {
-            return ssm.sendCommand(request -> request.documentName(document)
-                    .targets(List.of(Target.builder().key("tag:" + tag.key()).values(tag.value()).build()))
-                    .timeoutSeconds(DELIVERY_SECONDS)
-                    .maxConcurrency("100%")
-                    .maxErrors("100%")
-                    .overrideConfiguration(c -> c.apiCallTimeout(patience))).command().commandId();
-        } catch (SdkException e) {
-            throw AwsFailures.of("run " + document + " in " + cluster.region(), e, true,
-                    "Check whether it ran before you send it again.");
-        }
+        return AwsCalls.write("run " + document + " in " + cluster.region(),
+                "Check whether it ran before you send it again.",
+                () -> ssm.sendCommand(request -> request.documentName(document)
+                        .targets(List.of(Target.builder().key("tag:" + tag.key()).values(tag.value()).build()))
+                        .timeoutSeconds(DELIVERY_SECONDS)
+                        .maxConcurrency("100%")
+                        .maxErrors("100%")
+                        .overrideConfiguration(c -> c.apiCallTimeout(patience))).command().commandId());
     }
 
     private List<CommandInvocation> invocations(SsmClient ssm, String command) {
-        try {
-            return ssm
-                    .listCommandInvocationsPaginator(request -> request.commandId(command)
-                            .overrideConfiguration(c -> c.apiCallTimeout(patience)))
-                    .commandInvocations()
-                    .stream()
-                    .toList();
-        } catch (SdkException e) {
-            throw AwsFailures.of("look after command " + command, e, true,
-                    "It was accepted. Check whether it ran before you send it again.");
-        }
-    }
-
-    private static Optional<List<CommandInvocation>> some(List<CommandInvocation> seen) {
-        return seen.isEmpty() ? Optional.empty() : Optional.of(seen);
-    }
-
-    private static Optional<List<CommandInvocation>> over(List<CommandInvocation> seen) {
-        return seen.stream().allMatch(i -> over(i.status())) ? Optional.of(seen) : Optional.empty();
+        return AwsCalls.write("look after command " + command,
+                "It was accepted. Check whether it ran before you send it again.",
+                () -> ssm
+                        .listCommandInvocationsPaginator(request -> request.commandId(command)
+                                .overrideConfiguration(c -> c.apiCallTimeout(patience)))
+                        .commandInvocations()
+                        .stream()
+                        .toList());
     }
 
     private static boolean over(CommandInvocationStatus status) {

@@ -20,17 +20,16 @@ record SsmMarks(AwsClients aws, VaultSettings vault) implements Marks {
     @Override
     public List<Mark> read(Side side) {
         String tried = "read parameter " + name() + " in " + vault.cluster(side).region();
-        return AwsCalls.read(tried, () -> {
-            try {
-                return List.of(Json.MAPPER.readValue(ssm(side).getParameter(it -> it.name(name())).parameter().value(),
-                        Mark[].class));
-            } catch (ParameterNotFoundException e) {
-                return List.of();
-            } catch (JsonProcessingException e) {
-                throw new Failure.Terminal(tried, "it isn't a list of marks",
-                        "Somebody changed it by hand. Restore its previous version", e);
-            }
-        });
+        String json = AwsCalls
+                .find(tried, ParameterNotFoundException.class,
+                        () -> ssm(side).getParameter(it -> it.name(name())).parameter().value())
+                .orElse("[]");
+        try {
+            return List.of(Json.MAPPER.readValue(json, Mark[].class));
+        } catch (JsonProcessingException e) {
+            throw new Failure.Terminal(tried, "it isn't a list of marks",
+                    "Somebody changed it by hand. Restore its previous version", e);
+        }
     }
 
     @Override

@@ -16,16 +16,11 @@ public final class SsmParameters {
 
     /** The stage in the parameter {@code name}; empty if there is none. */
     public static Optional<DeployedStage> deployedStage(SsmClient client, String name) {
-        return AwsCalls.read("read parameter " + name, () -> {
-            try {
-                Parameter found = client.getParameter(request -> request.name(name)).parameter();
-                return Arrays.stream(Stage.values())
-                        .filter(stage -> stage.name().equalsIgnoreCase(found.value()))
-                        .findFirst()
-                        .map(stage -> new DeployedStage(stage, found.lastModifiedDate()));
-            } catch (ParameterNotFoundException e) {
-                return Optional.empty();
-            }
-        });
+        Optional<Parameter> parameter = AwsCalls.find("read parameter " + name, ParameterNotFoundException.class,
+                () -> client.getParameter(request -> request.name(name)).parameter());
+        return parameter.flatMap(found -> Arrays.stream(Stage.values())
+                .filter(stage -> stage.name().equalsIgnoreCase(found.value()))
+                .findFirst()
+                .map(stage -> new DeployedStage(stage, found.lastModifiedDate())));
     }
 }

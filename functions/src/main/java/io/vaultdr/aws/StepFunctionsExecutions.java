@@ -1,11 +1,12 @@
 package io.vaultdr.aws;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vaultdr.failover.Executions;
 import io.vaultdr.model.Epoch;
 import io.vaultdr.model.Secret;
 import io.vaultdr.model.VaultId;
 import io.vaultdr.runtime.Json;
-
+import java.time.Instant;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.sfn.SfnClient;
 import software.amazon.awssdk.services.sfn.model.ExecutionAlreadyExistsException;
@@ -14,29 +15,27 @@ import software.amazon.awssdk.services.sfn.model.InvalidTokenException;
 import software.amazon.awssdk.services.sfn.model.TaskDoesNotExistException;
 import software.amazon.awssdk.services.sfn.model.TaskTimedOutException;
 
-import java.time.Instant;
-
 /** Executions in AWS Step Functions. A name can be used once in 90 days, so a repeated start changes nothing. */
 public record StepFunctionsExecutions(SfnClient sfn, String stateMachineArn, VaultId vault) implements Executions {
     @Override
     public String start(Epoch epoch) {
-        return start(vault + "-" + epoch,
-                Json.MAPPER.createObjectNode().put("vault", vault.value()).put("epoch", epoch.value()).toString());
+        return start(vault + "-" + epoch, input(epoch));
     }
 
     @Override
     public String startDryRun(Instant at) {
-        return start(vault + "-dryrun-" + at.getEpochSecond(),
-                Json.MAPPER.createObjectNode()
-                        .put("vault", vault.value())
-                        .put("epoch", 0)
-                        .put("dryRun", true)
-                        .toString());
+        return start(vault + "-dryrun-" + at.getEpochSecond(), input(Epoch.ZERO).put("dryRun", true));
     }
 
-    private String start(String name, String input) {
+    private ObjectNode input(Epoch epoch) {
+        return Json.MAPPER.createObjectNode().put("vault", vault.value()).put("epoch", epoch.value());
+    }
+
+    private String start(String name, ObjectNode input) {
         try {
-            return sfn.startExecution(request -> request.stateMachineArn(stateMachineArn).name(name).input(input))
+            return sfn
+                    .startExecution(
+                            request -> request.stateMachineArn(stateMachineArn).name(name).input(input.toString()))
                     .executionArn();
         } catch (ExecutionAlreadyExistsException e) {
             return stateMachineArn.replace(":stateMachine:", ":execution:") + ":" + name;

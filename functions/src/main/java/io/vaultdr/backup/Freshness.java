@@ -36,8 +36,17 @@ import java.util.stream.Stream;
  * Publishes every minute how old the newest checked and the newest proven snapshot in this region are, and which copies
  * are missing. A function of its own does this, because a snapshot function that died can't report it. All buckets are
  * asked at once, within {@link #LIMIT}. An unknown age isn't published, and the alarms treat missing data as a breach.
+ *
+ * @param region the region of the bucket whose ages are published
+ * @param stores every bucket of the vault
+ * @param proofs the proofs in the same buckets; none below the stage {@code proven}
+ * @param sealKey asks for the state of the key that opens the snapshots; empty if that is no KMS key
+ * @param every how often a snapshot is taken
+ * @param serving asks the ledger; throws {@link Failure} if it can't be read
  */
-public final class Freshness {
+public record Freshness(String region, List<? extends SnapshotStore> stores, List<? extends Proofs> proofs,
+        Optional<Supplier<SealKeys.State>> sealKey, Duration every, MissingCopies.CopyRules copyRules,
+        Supplier<Serving> serving, Clock clock, VaultMetrics metrics) {
     private static final Logger LOG = LoggerFactory.getLogger(Freshness.class);
 
     /** Less than half of the function's time-out, so that a cold start and the publishing fit in too. */
@@ -51,41 +60,6 @@ public final class Freshness {
 
     /** A proof is copied by the second run after it, at the latest. */
     private static final Duration COPYING = Duration.ofMinutes(15);
-
-    private final String region;
-    private final Watched watched;
-    private final Supplier<Serving> serving;
-    private final Clock clock;
-    private final VaultMetrics metrics;
-
-    /**
-     * What is watched besides the ledger.
-     *
-     * @param stores every bucket of the vault
-     * @param proofs the same buckets' proofs; none below the stage {@code proven}
-     * @param sealKey asks for the state of the key that opens the snapshots; empty: none is configured, or it isn't
-     * KMS's
-     * @param every how often a snapshot is taken
-     * @param owed which copies must be there
-     */
-    public record Watched(List<? extends SnapshotStore> stores, List<? extends Proofs> proofs,
-            Optional<Supplier<SealKeys.State>> sealKey, Duration every, MissingCopies.CopyRules owed) {
-        private Optional<Proofs> proofsIn(String region) {
-            return proofs.stream().filter(one -> one.region().equals(region)).<Proofs>map(one -> one).findFirst();
-        }
-    }
-
-    /**
-     * @param region the region whose bucket's ages are published
-     * @param serving asks the ledger; throws {@link Failure} where it can't be read
-     */
-    public Freshness(String region, Watched watched, Supplier<Serving> serving, Clock clock, VaultMetrics metrics) {
-        this.region = region;
-        this.watched = watched;
-        this.serving = serving;
-        this.clock = clock;
-        this.metrics = metrics;
-    }
 
     /**
      * The result of a check.
@@ -122,42 +96,37 @@ public final class Freshness {
     record BucketState(SnapshotStore store, Optional<List<String>> ids, Optional<List<Manifest>> manifests,
             Optional<Map<String, Proof>> proofs, Optional<Manifest> proven) {}
 
-    /** A bucket that is being read. */
-    private record PendingState(SnapshotStore store, CompletableFuture<Optional<List<String>>> ids,
-            CompletableFuture<Optional<List<Manifest>>> manifests, CompletableFuture<Optional<Proven>> proven) {
-        BucketState seen() {
-            return new BucketState(store, ids.join(), manifests.join(), proven.join().map(Proven::proofs),
-                    proven.join().flatMap(Proven::newest));
-        }
-    }
-
     private record Proven(Map<String, Proof> proofs, Optional<Manifest> newest) {}
 
     /** Checks, publishes the result and returns it. */
     public Report check() {
         CompletableFuture<Optional<Epoch>> lineage = Parallel.within(LEDGER_LIMIT, "which side serves",
                 () -> serving.get().lineage());
-        CompletableFuture<Optional<SealKeys.State>> sealKey = watched.sealKey()
-                .map(ask -> Parallel.within(LIMIT, "the seal key's state", ask))
-                .orElse(CompletableFuture.completedFuture(Optional.empty()));
-        List<PendingState> looking = watched.stores().stream().map(store -> look(store, lineage)).toList();
-        List<BucketState> seen = looking.stream().map(PendingState::seen).toList();
-        Report report = judge(seen, lineage.join(), sealKey.join(), clock.instant());
+        Optional<CompletableFuture<Optional<SealKeys.State>>> key = sealKey
+                .map(ask -> Parallel.within(LIMIT, "the seal key's state", ask));
+        List<BucketState> seen = Parallel.each(stores, store -> read(store, lineage));
+        Report report = judge(seen, lineage.join(), key.map(it -> it.join().orElse(SealKeys.State.UNREACHABLE)),
+                clock.instant());
         metrics.publish(measures(report));
         return report;
     }
 
-    private PendingState look(SnapshotStore store, CompletableFuture<Optional<Epoch>> lineage) {
+    private BucketState read(SnapshotStore store, CompletableFuture<Optional<Epoch>> lineage) {
         String in = " in " + store.region();
         CompletableFuture<Optional<List<String>>> ids = Parallel.within(LIMIT, "the newest snapshots" + in,
                 () -> store.newestIds(MissingCopies.COMPARED));
         CompletableFuture<Optional<List<Manifest>>> manifests = Parallel.within(LIMIT, "the manifests" + in,
                 () -> manifests(store, ids.join()));
-        CompletableFuture<Optional<Proven>> proven = watched.proofsIn(store.region())
-                .map(proofs -> Parallel.within(LIMIT, "the proofs" + in,
-                        () -> proven(store, proofs, ids.join().orElse(List.of()), lineage.join())))
-                .orElse(CompletableFuture.completedFuture(Optional.empty()));
-        return new PendingState(store, ids, manifests, proven);
+        Optional<Proven> proven = proofs.stream()
+                .filter(it -> it.region().equals(store.region()))
+                .findFirst()
+                .flatMap(
+                        it -> Parallel
+                                .within(LIMIT, "the proofs" + in,
+                                        () -> proven(store, it, ids.join().orElse(List.of()), lineage.join()))
+                                .join());
+        return new BucketState(store, ids.join(), manifests.join(), proven.map(Proven::proofs),
+                proven.flatMap(Proven::newest));
     }
 
     private static List<Manifest> manifests(SnapshotStore store, Optional<List<String>> ids) {
@@ -190,15 +159,14 @@ public final class Freshness {
     }
 
     /** Compares the buckets. */
-    private Report judge(List<BucketState> seen, Optional<Epoch> lineage, Optional<SealKeys.State> sealKey,
-            Instant now) {
+    private Report judge(List<BucketState> seen, Optional<Epoch> lineage, Optional<SealKeys.State> key, Instant now) {
         Optional<BucketState> here = seen.stream().filter(one -> one.store().region().equals(region)).findFirst();
         List<Manifest> manifests = here.flatMap(BucketState::manifests).orElse(List.of());
         Optional<Manifest> newest = manifests.stream().filter(manifest -> chosen(manifest, lineage)).findFirst();
         Optional<Manifest> proven = here.flatMap(BucketState::proven);
         int missing = MissingCopies
                 .compare(seen.stream().map(BucketState::store).toList(), seen.stream().map(BucketState::ids).toList(),
-                        watched.owed())
+                        copyRules)
                 .size();
         return new Report(newest.map(Manifest::id), age(newest, now),
                 age(seen.stream()
@@ -208,8 +176,7 @@ public final class Freshness {
                 proven.map(Manifest::id), age(proven, now), missing,
                 missing + differing(seen) + proofsMissing(seen, now),
                 (int) seen.stream().filter(one -> one.manifests().isEmpty()).count(), lineage.isEmpty(),
-                !manifests.isEmpty() && manifests.getFirst().lineage().isEmpty(),
-                watched.sealKey().map(_ -> sealKey.orElse(SealKeys.State.UNREACHABLE)));
+                !manifests.isEmpty() && manifests.getFirst().lineage().isEmpty(), key);
     }
 
     private static Optional<Duration> age(Optional<Manifest> manifest, Instant now) {
@@ -232,12 +199,12 @@ public final class Freshness {
 
     /** The number of proofs that should have been copied to another bucket by now. */
     private int proofsMissing(List<BucketState> seen, Instant now) {
-        Instant copied = now.minus(watched.every().multipliedBy(2)).minus(COPYING);
+        Instant copied = now.minus(every.multipliedBy(2)).minus(COPYING);
         int missing = 0;
         for (BucketState has : seen) {
             for (Proof proof : has.proofs().orElse(Map.of()).values()) {
                 for (BucketState other : seen) {
-                    boolean lacks = !watched.owed().elsewhere().contains(other.store().region())
+                    boolean lacks = !copyRules.elsewhere().contains(other.store().region())
                             && other.proofs().filter(all -> !all.containsKey(proof.id())).isPresent()
                             && other.ids()
                                     .filter(ids -> ids.stream().limit(READ).toList().contains(proof.id()))

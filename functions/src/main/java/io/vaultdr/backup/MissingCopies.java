@@ -30,8 +30,12 @@ import java.util.stream.Collectors;
 /**
  * Copies snapshots that a bucket lacks, because it didn't answer when they were taken. The archive comes from another
  * bucket. It is checked as a new one is, and must have its manifest's hash.
+ *
+ * @param proofs the proofs in the same buckets; none below the stage {@code proven}
+ * @param scratch a directory for the archive that is being copied
  */
-public final class MissingCopies {
+public record MissingCopies(List<? extends SnapshotStore> stores, List<? extends Proofs> proofs, CopyRules rules,
+        Path scratch) {
     private static final Logger LOG = LoggerFactory.getLogger(MissingCopies.class);
 
     /** How many of the newest snapshots are compared: two days of an hourly schedule. */
@@ -42,24 +46,6 @@ public final class MissingCopies {
 
     /** How many of the newest snapshots' proofs are compared at each run. */
     static final int PROOFS_COMPARED = 10;
-
-    private final List<? extends SnapshotStore> stores;
-    private final List<? extends Proofs> proofs;
-    private final CopyRules rules;
-    private final Path scratch;
-
-    /**
-     * Copies between {@code stores} through scratch space in {@code scratch}.
-     *
-     * @param proofs of the same buckets; none below the stage {@code proven}
-     */
-    public MissingCopies(List<? extends SnapshotStore> stores, List<? extends Proofs> proofs, CopyRules rules,
-            Path scratch) {
-        this.stores = stores;
-        this.proofs = proofs;
-        this.rules = rules;
-        this.scratch = scratch;
-    }
 
     /**
      * Which copies a bucket must have.
@@ -100,12 +86,7 @@ public final class MissingCopies {
         }
     }
 
-    /**
-     * A snapshot that one bucket has and another lacks.
-     *
-     * @param from a bucket that has it
-     * @param to the bucket that lacks it
-     */
+    /** A snapshot that the bucket {@code from} has and the bucket {@code to} lacks. */
     public record Missing(String id, SnapshotStore from, SnapshotStore to) {}
 
     /**

@@ -19,33 +19,14 @@ import java.util.function.Supplier;
  * Tries everything that a snapshot needs and changes nothing: reads the ledger, the newest manifest of each bucket and
  * the login's secret, logs in to the serving side, and connects to the nodes of the other side. It writes no canary and
  * reads no snapshot, because that would slow the server down.
+ *
+ * @param cluster the cluster of {@code side}
+ * @param serving asks the ledger
+ * @param stores every bucket
  */
-public final class SnapshotDryRun {
+public record SnapshotDryRun(Side side, VaultSettings.Cluster cluster, Supplier<Serving> serving, LeaderFinder finder,
+        Login login, List<? extends SnapshotStore> stores) {
     private static final Duration FINDING = Duration.ofSeconds(10);
-
-    private final Side side;
-    private final VaultSettings.Cluster cluster;
-    private final Supplier<Serving> serving;
-    private final LeaderFinder finder;
-    private final Login login;
-    private final List<? extends SnapshotStore> stores;
-
-    /**
-     * A dry run on {@code side}.
-     *
-     * @param cluster of that side
-     * @param serving asks the ledger
-     * @param stores every bucket
-     */
-    public SnapshotDryRun(Side side, VaultSettings.Cluster cluster, Supplier<Serving> serving, LeaderFinder finder,
-            Login login, List<? extends SnapshotStore> stores) {
-        this.side = side;
-        this.cluster = cluster;
-        this.serving = serving;
-        this.finder = finder;
-        this.login = login;
-        this.stores = stores;
-    }
 
     /**
      * Runs it, and returns what it saw.
@@ -54,14 +35,13 @@ public final class SnapshotDryRun {
      */
     public Map<String, String> run() {
         Serving now = serving.get();
-        int snapshots = Parallel
-                .each(stores,
-                        store -> store.newestIds(1).stream().filter(id -> store.committed(id).isPresent()).count())
-                .stream()
-                .mapToInt(Long::intValue)
-                .sum();
+        long buckets = Parallel.each(stores, SnapshotDryRun::hasSnapshot).stream().filter(has -> has).count();
         return Map.of("serving", now.side().toString(), "node", now.side() == side ? asked() : reached(),
-                "bucketsWithSnapshots", Integer.toString(snapshots));
+                "bucketsWithSnapshots", Long.toString(buckets));
+    }
+
+    private static boolean hasSnapshot(SnapshotStore store) {
+        return store.newestIds(1).stream().anyMatch(id -> store.committed(id).isPresent());
     }
 
     private String asked() {

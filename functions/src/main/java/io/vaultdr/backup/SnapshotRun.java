@@ -9,55 +9,37 @@ import io.vaultdr.runtime.VaultMetrics;
 import io.vaultdr.runtime.VaultMetrics.Measure;
 import io.vaultdr.snapshot.Manifest;
 import io.vaultdr.snapshot.Serving;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import software.amazon.lambda.powertools.metrics.model.MetricUnit;
-
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import software.amazon.lambda.powertools.metrics.model.MetricUnit;
 
 /**
  * One scheduled run. It takes a snapshot if this region's side serves, and then makes missing copies of earlier ones.
+ *
+ * @param side the side whose cluster is in this region
+ * @param serving asks the ledger; throws {@link Failure} if it can't be read
  */
-public final class SnapshotRun {
+public record SnapshotRun(Side side, Supplier<Serving> serving, SnapshotTaker taker, MissingCopies copies,
+        VaultMetrics metrics) {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotRun.class);
-
-    private final Side side;
-    private final Supplier<Serving> serving;
-    private final SnapshotTaker taker;
-    private final MissingCopies copies;
-    private final VaultMetrics metrics;
-
-    /**
-     * @param side the side whose cluster is in this region
-     * @param serving asks the ledger; throws {@link Failure} where it can't be read
-     */
-    public SnapshotRun(Side side, Supplier<Serving> serving, SnapshotTaker taker, MissingCopies copies,
-            VaultMetrics metrics) {
-        this.side = side;
-        this.serving = serving;
-        this.taker = taker;
-        this.copies = copies;
-        this.metrics = metrics;
-    }
 
     /**
      * The result of a run, for the log and the caller.
      *
-     * @param outcome {@code COMMITTED}, {@code ALREADY} (another run took this minute's) or {@code
-     *     NOT_SERVING}
+     * @param outcome {@code COMMITTED}, {@code ALREADY} (another run took this minute's) or {@code NOT_SERVING}
      * @param degraded one sentence for each thing that is missing
      */
     public record Report(String outcome, Optional<String> id, Optional<Long> index, Optional<Long> bytes,
             List<String> regions, List<String> degraded) {}
 
     /**
-     * Runs.
+     * Takes the snapshot of the minute {@code scheduled}.
      *
      * @throws Failure if no bucket has the snapshot
      */
@@ -68,7 +50,8 @@ public final class SnapshotRun {
             Serving now = serving.get();
             if (now.side() != side) {
                 LOG.info("Nothing is taken here: {} serves, this is {}", now.side(), side);
-                return report("NOT_SERVING");
+                return new Report("NOT_SERVING", Optional.empty(), Optional.empty(), Optional.empty(), List.of(),
+                        List.of());
             }
             lineage = Optional.of(now.lineage());
         } catch (Failure e) {
@@ -110,12 +93,6 @@ public final class SnapshotRun {
     }
 
     private static List<String> joined(List<String> degraded, List<String> uncopied) {
-        List<String> all = new ArrayList<>(degraded);
-        all.addAll(uncopied);
-        return List.copyOf(all);
-    }
-
-    private static Report report(String outcome) {
-        return new Report(outcome, Optional.empty(), Optional.empty(), Optional.empty(), List.of(), List.of());
+        return Stream.concat(degraded.stream(), uncopied.stream()).toList();
     }
 }

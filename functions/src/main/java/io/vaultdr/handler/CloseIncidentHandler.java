@@ -7,14 +7,10 @@ import io.vaultdr.workflow.CloseIncident;
 /** {@code close-incident} ends a failover, however it went, and tells people ({@link CloseIncident}). */
 public final class CloseIncidentHandler extends FunctionHandler {
     public CloseIncidentHandler() {
-        super(function(Adapters.ofEnvironment()));
-    }
-
-    private static LambdaFunction<?> function(Adapters adapters) {
-        return LambdaFunction.inFailover(adapters,
-                (input, _) -> new CloseIncident(adapters.ledger(), adapters.pager(),
-                        adapters.dr().autoScalingGroup().map(_ -> adapters.capacity()), adapters.capacityOf(Side.HOME),
-                        adapters.clock()).close(input),
-                _ -> new DiagnosticChecks(adapters).ledger().pages());
+        Adapters adapters = Adapters.ofEnvironment();
+        super(LambdaFunction.inFailover(adapters,
+                (input, _) -> new CloseIncident(adapters.ledger(), adapters.pager(), adapters.capacityOf(Side.DR),
+                        adapters.capacityOf(Side.HOME), adapters.clock()).close(input),
+                _ -> new DiagnosticChecks(adapters).ledger().pages()));
     }
 }

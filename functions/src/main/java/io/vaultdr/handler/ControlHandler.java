@@ -11,13 +11,10 @@ import io.vaultdr.workflow.ControlInput;
  */
 public final class ControlHandler extends FunctionHandler {
     public ControlHandler() {
-        super(function(Adapters.ofEnvironment()));
-    }
-
-    private static LambdaFunction<?> function(Adapters adapters) {
-        return new LambdaFunction<>(ControlInput.class, (input, call) -> act(adapters, input, call),
+        Adapters adapters = Adapters.ofEnvironment();
+        super(new LambdaFunction<>(ControlInput.class, (input, call) -> act(adapters, input, call),
                 _ -> new DiagnosticChecks(adapters).ledger())
-                .dryRun(adapters.metrics(), call -> act(adapters, ControlInput.STATUS, call));
+                .dryRun(adapters.metrics(), call -> act(adapters, ControlInput.STATUS, call)));
     }
 
     private static Record act(Adapters adapters, ControlInput input, Invocation call) {

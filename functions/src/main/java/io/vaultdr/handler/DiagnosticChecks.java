@@ -1,9 +1,6 @@
 package io.vaultdr.handler;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-
 import io.vaultdr.aws.Adapters;
-import io.vaultdr.aws.KmsSealKeys;
 import io.vaultdr.failover.Readiness;
 import io.vaultdr.model.Check;
 import io.vaultdr.model.Failure;
@@ -24,8 +21,6 @@ import io.vaultdr.vault.ServerChecks.Expected;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import software.amazon.awssdk.arns.Arn;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +50,6 @@ final class DiagnosticChecks {
 
     private record Planned(String name, String target, Supplier<List<Check>> run) {}
 
-    /** No checks yet. */
     DiagnosticChecks(Adapters adapters) {
         this.adapters = adapters;
         this.vault = adapters.vault();
@@ -126,12 +120,8 @@ final class DiagnosticChecks {
     }
 
     private static String shortened(Object answer) {
-        try {
-            String text = Json.MAPPER.writeValueAsString(answer);
-            return text.length() > SHOWN ? text.substring(0, SHOWN) + "…" : text;
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("an answer always becomes JSON", e);
-        }
+        String text = Json.text(answer);
+        return text.length() > SHOWN ? text.substring(0, SHOWN) + "…" : text;
     }
 
     /** The vault's ledger, where it has one. */
@@ -188,10 +178,7 @@ final class DiagnosticChecks {
     DiagnosticChecks key(Optional<ProofSettings.Seal> seal) {
         seal.filter(it -> it.keyId().isEmpty())
                 .map(ProofSettings.Seal::key)
-                .ifPresent(arn -> all(Check.KEY, arn, () -> {
-                    String region = Arn.fromString(arn).region().orElse(adapters.region());
-                    return List.of(key(arn, new KmsSealKeys(adapters.aws().kms(region)).state(arn)));
-                }));
+                .ifPresent(arn -> all(Check.KEY, arn, () -> List.of(key(arn, adapters.keyState(arn)))));
         return this;
     }
 

@@ -22,16 +22,14 @@ import java.util.Optional;
  */
 public final class DrillHandler extends FunctionHandler {
     public DrillHandler() {
-        super(function(Adapters.ofEnvironment(), Settings.ofEnvironment().read(DrillSettings.class)));
-    }
-
-    private static LambdaFunction<?> function(Adapters adapters, DrillSettings settings) {
-        return new LambdaFunction<>(DrillInput.class,
+        Adapters adapters = Adapters.ofEnvironment();
+        DrillSettings settings = Settings.ofEnvironment().read(DrillSettings.class);
+        super(new LambdaFunction<>(DrillInput.class,
                 (input, call) -> input.run(drill(adapters, settings),
                         Map.of("function", call.context().getFunctionName() + ":" + call.context().getFunctionVersion(),
                                 "java", Runtime.version().toString())),
                 _ -> new DiagnosticChecks(adapters).ledger())
-                .dryRun(adapters.metrics(), _ -> drill(adapters, settings).dryRun());
+                .dryRun(adapters.metrics(), _ -> drill(adapters, settings).dryRun()));
     }
 
     private static Drill drill(Adapters adapters, DrillSettings settings) {

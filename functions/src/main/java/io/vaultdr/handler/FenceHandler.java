@@ -8,12 +8,10 @@ import io.vaultdr.workflow.Fence;
 /** {@code fence}, a step of a failover, keeps home's servers from serving ({@link Fence}). */
 public final class FenceHandler extends FunctionHandler {
     public FenceHandler() {
-        super(function(Adapters.ofEnvironment()));
-    }
-
-    private static LambdaFunction<?> function(Adapters adapters) {
-        return LambdaFunction.step(adapters, _ -> new Fence(adapters.vault(), adapters.nodeCommands(),
-                adapters.quarantineMarks(), adapters.leaders(), adapters.capacityOf(Side.HOME)), _ -> checks(adapters));
+        Adapters adapters = Adapters.ofEnvironment();
+        super(LambdaFunction.step(adapters, _ -> new Fence(adapters.vault(), adapters.nodeCommands(),
+                adapters.quarantineMarks(), adapters.leaders(), adapters.capacityOf(Side.HOME)),
+                _ -> checks(adapters)));
     }
 
     private static DiagnosticChecks checks(Adapters adapters) {

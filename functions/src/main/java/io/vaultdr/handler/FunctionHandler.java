@@ -7,8 +7,8 @@ import com.amazonaws.services.lambda.runtime.events.ScheduledEvent;
 import software.amazon.lambda.powertools.logging.PowertoolsLogging;
 
 /**
- * What Lambda calls. Each subclass is one function: its constructor reads the settings while Lambda starts the
- * function, and its static method {@code function} says what the function does.
+ * What Lambda calls. Each subclass is one function: its constructor reads the settings and says what the function does.
+ * It runs once, while Lambda starts the function.
  */
 public abstract class FunctionHandler implements RequestHandler<ScheduledEvent, Object> {
     private final LambdaFunction<?> function;

@@ -13,17 +13,14 @@ import java.util.List;
 /** {@code grow}, a step of a failover, starts the other nodes of the promoted cluster ({@link Grow}). */
 public final class GrowHandler extends FunctionHandler {
     public GrowHandler() {
-        super(function(Adapters.ofEnvironment()));
-    }
-
-    private static LambdaFunction<?> function(Adapters adapters) {
+        Adapters adapters = Adapters.ofEnvironment();
         VaultSettings.Cluster dr = adapters.dr();
         String group = dr.autoScalingGroup().orElse("none");
-        return LambdaFunction.step(adapters,
+        super(LambdaFunction.step(adapters,
                 _ -> new Grow(dr, adapters.capacity(), adapters.leaders(), adapters.login()),
                 _ -> new DiagnosticChecks(adapters).ledger()
                         .servers(Side.DR, Intent.GROW)
-                        .all(Check.GROUP, group, () -> List.of(size(group, adapters.capacity().size(), dr.voters()))));
+                        .all(Check.GROUP, group, () -> List.of(size(group, adapters.capacity().size(), dr.voters())))));
     }
 
     /** Whether the group may grow to {@code voters}. */

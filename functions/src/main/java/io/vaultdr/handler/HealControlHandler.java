@@ -13,15 +13,12 @@ import java.util.function.BiFunction;
  */
 public final class HealControlHandler extends FunctionHandler {
     public HealControlHandler() {
-        super(function(Adapters.ofEnvironment()));
-    }
-
-    private static LambdaFunction<?> function(Adapters adapters) {
+        Adapters adapters = Adapters.ofEnvironment();
         HealControl control = new HealControl(adapters.vault(), adapters.leaders(), adapters.login(), adapters.clock());
         BiFunction<ControlInput, Invocation, Record> act = (input, call) -> input.act(adapters.vault().vault(),
                 control::act, call.context().getInvokedFunctionArn(), call.context().getAwsRequestId());
-        return new LambdaFunction<>(ControlInput.class, act,
+        super(new LambdaFunction<>(ControlInput.class, act,
                 _ -> new DiagnosticChecks(adapters).servers(adapters.side(), Intent.RETIRE))
-                .dryRun(adapters.metrics(), call -> act.apply(ControlInput.STATUS, call));
+                .dryRun(adapters.metrics(), call -> act.apply(ControlInput.STATUS, call)));
     }
 }

@@ -13,17 +13,14 @@ import java.util.Map;
  */
 public final class HealHandler extends FunctionHandler {
     public HealHandler() {
-        super(function(Adapters.ofEnvironment()));
-    }
-
-    private static LambdaFunction<?> function(Adapters adapters) {
+        Adapters adapters = Adapters.ofEnvironment();
         Heal heal = new Heal(adapters.vault(), adapters.side(),
                 new Heal.Ports(adapters.vaultClients(), adapters.login(),
                         side -> adapters.capacityOf(side).orElseThrow(), adapters.marks(), adapters.peers(),
                         adapters.pager()),
                 adapters.metrics(), adapters.clock());
-        return new LambdaFunction<>(Event.Nothing.class, (_, call) -> Map.of("done", heal.run(call.deadline())),
+        super(new LambdaFunction<>(Event.Nothing.class, (_, call) -> Map.of("done", heal.run(call.deadline())),
                 _ -> new DiagnosticChecks(adapters).servers(adapters.side(), Intent.RETIRE).pages())
-                .dryRun(adapters.metrics(), _ -> heal.dryRun());
+                .dryRun(adapters.metrics(), _ -> heal.dryRun()));
     }
 }

@@ -21,11 +21,11 @@ import java.util.Optional;
  */
 public final class InitializeClusterHandler extends FunctionHandler {
     public InitializeClusterHandler() {
-        super(function(Adapters.ofEnvironment(),
-                Settings.ofEnvironment().find(ProofSettings.class).map(ProofSettings::recover).orElse(List.of())));
-    }
-
-    private static LambdaFunction<?> function(Adapters adapters, List<String> recover) {
+        Adapters adapters = Adapters.ofEnvironment();
+        List<String> recover = Settings.ofEnvironment()
+                .find(ProofSettings.class)
+                .map(ProofSettings::recover)
+                .orElse(List.of());
         VaultSettings vault = adapters.vault();
         VaultSettings.Made made = vault.home().made().orElseThrow();
         InitializeCluster cluster = new InitializeCluster(vault,
@@ -40,11 +40,11 @@ public final class InitializeClusterHandler extends FunctionHandler {
                                 .toList(),
                         SecretsManagerLogins.of(adapters.aws(), vault), adapters.pager()),
                 adapters.metrics(), adapters.clock());
-        return new LambdaFunction<>(Event.Nothing.class, (_, call) -> cluster.run(false, call.deadline()),
+        super(new LambdaFunction<>(Event.Nothing.class, (_, call) -> cluster.run(false, call.deadline()),
                 _ -> new DiagnosticChecks(adapters).servers(Side.HOME, Intent.CONFIGURE)
                         .pages()
                         .skip(Check.DOCUMENT, made.wipeDocument(), "running it empties the servers")
                         .skip("recovery keys", made.recoveryKeys(), "writing there replaces them"))
-                .dryRun(adapters.metrics(), call -> cluster.run(true, call.deadline()));
+                .dryRun(adapters.metrics(), call -> cluster.run(true, call.deadline())));
     }
 }

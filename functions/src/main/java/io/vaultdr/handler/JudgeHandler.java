@@ -7,15 +7,12 @@ import io.vaultdr.workflow.Judge;
 /** {@code judge}, the first step of a failover, looks at the evidence once more ({@link Judge}). */
 public final class JudgeHandler extends FunctionHandler {
     public JudgeHandler() {
-        super(function(Adapters.ofEnvironment()));
-    }
-
-    private static LambdaFunction<?> function(Adapters adapters) {
-        return LambdaFunction.step(adapters,
+        Adapters adapters = Adapters.ofEnvironment();
+        super(LambdaFunction.step(adapters,
                 _ -> new Judge(adapters.vault(),
                         new SituationReader(adapters.vault(), adapters.ledger(), adapters.evidence(),
                                 adapters.clock())::now,
                         adapters.clock()),
-                _ -> new DiagnosticChecks(adapters).ledger());
+                _ -> new DiagnosticChecks(adapters).ledger()));
     }
 }

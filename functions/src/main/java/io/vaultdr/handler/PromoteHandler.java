@@ -13,12 +13,9 @@ import java.util.Optional;
 /** {@code promote}, a step of a failover, restores the newest good snapshot into the DR cluster ({@link Promote}). */
 public final class PromoteHandler extends FunctionHandler {
     public PromoteHandler() {
-        super(function(Adapters.ofEnvironment()));
-    }
-
-    private static LambdaFunction<?> function(Adapters adapters) {
+        Adapters adapters = Adapters.ofEnvironment();
         VaultSettings.Failover failover = adapters.failover();
-        return LambdaFunction.step(adapters,
+        super(LambdaFunction.step(adapters,
                 _ -> new Promote(adapters.ledger(), adapters.drCatalog(), adapters.drProofs(), pilotLight(adapters),
                         new SnapshotPromotion(adapters.dr(), SnapshotPromotion.Documents.of(failover),
                                 adapters.vaultClients(), adapters.nodeCommands()),
@@ -27,7 +24,7 @@ public final class PromoteHandler extends FunctionHandler {
                         .servers(Side.DR)
                         .bucket(adapters.drCatalog())
                         .skip(Check.DOCUMENT, failover.wipeDocument() + ", " + failover.restartDocument() + ", "
-                                + failover.withoutAuditDocument(), "running one stops the server"));
+                                + failover.withoutAuditDocument(), "running one stops the server")));
     }
 
     /** Starts the first DR node, where none runs before a failover. */

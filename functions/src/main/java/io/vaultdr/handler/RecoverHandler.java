@@ -19,20 +19,17 @@ public final class RecoverHandler extends FunctionHandler {
     private static final Duration CALL = Duration.ofSeconds(10);
 
     public RecoverHandler() {
-        super(function(Adapters.ofEnvironment()));
-    }
-
-    private static LambdaFunction<?> function(Adapters adapters) {
+        Adapters adapters = Adapters.ofEnvironment();
         VaultSettings vault = adapters.vault();
         SsmCommands commands = new SsmCommands(adapters.aws()::ssm, adapters.clock(), CALL);
         Recover recover = new Recover(
                 vault, adapters.leaders(), side -> commands.readAll(vault.cluster(side),
                         vault.activeActive().orElseThrow().memberDocument(), ASKING, Recover.Member.class),
                 adapters.marks(), adapters.clock());
-        return new LambdaFunction<>(Recover.Request.class,
+        super(new LambdaFunction<>(Recover.Request.class,
                 (input, call) -> recover.run(input, call.context().getInvokedFunctionArn().endsWith(":operate"),
                         call.deadline()),
                 _ -> new DiagnosticChecks(adapters).servers(adapters.side()))
-                .dryRun(adapters.metrics(), _ -> recover.dryRun(adapters.side()));
+                .dryRun(adapters.metrics(), _ -> recover.dryRun(adapters.side())));
     }
 }

@@ -12,12 +12,9 @@ import java.util.Optional;
 /** {@code redirect-traffic}, a step of a failover, sends clients to the DR cluster ({@link RedirectTraffic}). */
 public final class RedirectTrafficHandler extends FunctionHandler {
     public RedirectTrafficHandler() {
-        super(function(Adapters.ofEnvironment()));
-    }
-
-    private static LambdaFunction<?> function(Adapters adapters) {
-        return LambdaFunction.step(adapters, _ -> new RedirectTraffic(adapters.ledger(), adapters.flags(),
-                records(adapters), adapters.pager(), adapters.clock()), _ -> checks(adapters));
+        Adapters adapters = Adapters.ofEnvironment();
+        super(LambdaFunction.step(adapters, _ -> new RedirectTraffic(adapters.ledger(), adapters.flags(),
+                records(adapters), adapters.pager(), adapters.clock()), _ -> checks(adapters)));
     }
 
     private static Optional<WeightedRecords> records(Adapters adapters) {

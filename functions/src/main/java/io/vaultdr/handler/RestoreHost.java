@@ -3,7 +3,6 @@ package io.vaultdr.handler;
 import io.vaultdr.aws.Adapters;
 import io.vaultdr.aws.KmsSealKeys;
 import io.vaultdr.aws.S3Artifacts;
-import io.vaultdr.aws.SecretValues;
 import io.vaultdr.model.Check;
 import io.vaultdr.model.Failure;
 import io.vaultdr.proof.ProofRun;
@@ -100,7 +99,7 @@ public final class RestoreHost {
         ProofRun.Sizes sizes = sizes();
         String region = settings.bucket().region();
         return new IsolatedRestore(settings,
-                new IsolatedRestore.Ports(store(), artifacts, new SecretValues(adapters.aws().secretsManager(region)),
+                new IsolatedRestore.Ports(store(), artifacts, name -> adapters.secret(region, name).value(),
                         new KmsSealKeys(adapters.aws().kms(region)), entered),
                 new IsolatedRestore.Limits(scratch.resolve("isolated"), sizes.memoryBytes() - sizes.ownBytes(),
                         sizes.scratchBytes(), settings.seal().keyId().isEmpty() ? credentials() : Map.of(), patience));
@@ -111,12 +110,6 @@ public final class RestoreHost {
                 .stream()
                 .filter(it -> AWS.contains(it.getKey()))
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
-    }
-
-    /** What took part in a proof, by name. */
-    Map<String, String> versions() {
-        return Map.of("java", System.getProperty("java.version", "unknown"), "function",
-                environment.getOrDefault("AWS_LAMBDA_FUNCTION_VERSION", "unknown"));
     }
 
     /** What {@code doctor} checks beside the dry run, which fetches the programs. */
@@ -149,6 +142,8 @@ public final class RestoreHost {
 
     /** Proves snapshots here, and calls {@code entered} with the name of each stage when that begins. */
     public Prover prover(Consumer<String> entered) {
-        return new Prover(adapters().vault().vault(), settings(), restore(entered), adapters().login(), versions());
+        Map<String, String> versions = Map.of("java", System.getProperty("java.version", "unknown"), "function",
+                environment.getOrDefault("AWS_LAMBDA_FUNCTION_VERSION", "unknown"));
+        return new Prover(adapters.vault().vault(), settings, restore(entered), adapters.login(), versions);
     }
 }

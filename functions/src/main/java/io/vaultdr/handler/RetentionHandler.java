@@ -15,14 +15,12 @@ import java.util.Optional;
  */
 public final class RetentionHandler extends FunctionHandler {
     public RetentionHandler() {
-        super(function(Adapters.ofEnvironment(), Settings.ofEnvironment().read(RetentionSettings.class)));
-    }
-
-    private static LambdaFunction<?> function(Adapters adapters, RetentionSettings settings) {
-        return function(adapters, new RetentionRun(
+        Adapters adapters = Adapters.ofEnvironment();
+        RetentionSettings settings = Settings.ofEnvironment().read(RetentionSettings.class);
+        super(function(adapters, new RetentionRun(
                 // With buckets in several accounts, each account deletes in its own, whichever side serves.
                 side -> adapters.vault().apart() || adapters.sideHere().equals(Optional.of(side)), adapters::serving,
-                adapters.proven(), settings, adapters.objectVersions(), adapters.metrics()));
+                adapters.proven(), settings, adapters.objectVersions(), adapters.metrics())));
     }
 
     static LambdaFunction<?> function(Adapters adapters, RetentionRun retention) {

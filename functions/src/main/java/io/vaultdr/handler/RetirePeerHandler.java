@@ -15,7 +15,12 @@ import java.util.Optional;
  */
 public final class RetirePeerHandler extends FunctionHandler {
     public RetirePeerHandler() {
-        super(function(Adapters.ofEnvironment()));
+        Adapters adapters = Adapters.ofEnvironment();
+        Side side = adapters.side();
+        RetirePeer peers = adapters.peers();
+        super(new LambdaFunction<>(Input.class, (input, call) -> peers.run(input.terminating(), false, call.deadline()),
+                _ -> new DiagnosticChecks(adapters).ledger().servers(side, Intent.RETIRE).pages())
+                .dryRun(adapters.metrics(), call -> peers.run(Optional.empty(), true, call.deadline())));
     }
 
     /** The detail of a lifecycle hook's event: the instance that it holds. A schedule's detail is empty. */
@@ -25,14 +30,4 @@ public final class RetirePeerHandler extends FunctionHandler {
             return transition.filter("autoscaling:EC2_INSTANCE_TERMINATING"::equals).flatMap(_ -> instance);
         }
     }
-
-    private static LambdaFunction<?> function(Adapters adapters) {
-        Side side = adapters.side();
-        RetirePeer peers = adapters.peers();
-        return new LambdaFunction<>(Input.class,
-                (input, call) -> peers.run(input.terminating(), false, call.deadline()),
-                _ -> new DiagnosticChecks(adapters).ledger().servers(side, Intent.RETIRE).pages())
-                .dryRun(adapters.metrics(), call -> peers.run(Optional.empty(), true, call.deadline()));
-    }
-
 }

@@ -19,10 +19,7 @@ import java.util.List;
  */
 public final class RotateLoginsHandler extends FunctionHandler {
     public RotateLoginsHandler() {
-        super(function(Adapters.ofEnvironment()));
-    }
-
-    private static LambdaFunction<?> function(Adapters adapters) {
+        Adapters adapters = Adapters.ofEnvironment();
         VaultSettings vault = adapters.vault();
         Side side = adapters.side();
         List<LoginSecrets> secrets = SecretsManagerLogins.of(adapters.aws(), vault);
@@ -36,10 +33,10 @@ public final class RotateLoginsHandler extends FunctionHandler {
                         .sorted(Comparator.comparing(it -> !it.region().equals(adapters.region())))
                         .toList(),
                 adapters.clock(), adapters.metrics());
-        return new LambdaFunction<>(Event.Nothing.class, (_, _) -> rotation.run(false),
+        super(new LambdaFunction<>(Event.Nothing.class, (_, _) -> rotation.run(false),
                 _ -> new DiagnosticChecks(adapters).ledger()
                         .servers(side, Intent.ROTATE)
                         .buckets(adapters.vault().seen()))
-                .dryRun(adapters.metrics(), _ -> rotation.run(true));
+                .dryRun(adapters.metrics(), _ -> rotation.run(true)));
     }
 }

@@ -8,12 +8,9 @@ import io.vaultdr.workflow.Verify;
 /** {@code verify}, a step of a failover, checks the promoted cluster before clients go there ({@link Verify}). */
 public final class VerifyHandler extends FunctionHandler {
     public VerifyHandler() {
-        super(function(Adapters.ofEnvironment()));
-    }
-
-    private static LambdaFunction<?> function(Adapters adapters) {
-        return LambdaFunction.step(adapters,
+        Adapters adapters = Adapters.ofEnvironment();
+        super(LambdaFunction.step(adapters,
                 _ -> new Verify(adapters.dr(), adapters.leaders(), adapters.login(), adapters.clock()),
-                _ -> new DiagnosticChecks(adapters).ledger().servers(Side.DR, Intent.VERIFY));
+                _ -> new DiagnosticChecks(adapters).ledger().servers(Side.DR, Intent.VERIFY)));
     }
 }

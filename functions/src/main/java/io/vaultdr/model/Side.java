@@ -1,7 +1,6 @@
 package io.vaultdr.model;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
-
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
 import java.util.Locale;
 
@@ -10,11 +9,7 @@ import java.util.Locale;
  * serves. An active-active vault has one cluster over home, second and third.
  */
 public enum Side {
-    @JsonProperty("home")
-    HOME, @JsonProperty("dr")
-    DR, @JsonProperty("second")
-    SECOND, @JsonProperty("third")
-    THIRD;
+    HOME, DR, SECOND, THIRD;
 
     /** The sides of a vault with a standby. */
     public static final List<Side> WITH_STANDBY = List.of(HOME, DR);
@@ -35,6 +30,7 @@ public enum Side {
         return this == HOME ? DR : HOME;
     }
 
+    @JsonValue
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

@@ -1,18 +1,11 @@
 package io.vaultdr.model;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonValue;
 
 /** The steps of a failover, named as their states in the state machine are. */
 public enum StepName {
-    @JsonProperty("Judge")
-    JUDGE("Judge"), @JsonProperty("AskApproval")
-    ASK_APPROVAL("AskApproval"), @JsonProperty("Fence")
-    FENCE("Fence"), @JsonProperty("Promote")
-    PROMOTE("Promote"), @JsonProperty("Verify")
-    VERIFY("Verify"), @JsonProperty("RedirectTraffic")
-    REDIRECT_TRAFFIC("RedirectTraffic"), @JsonProperty("Grow")
-    GROW("Grow"), @JsonProperty("CloseIncident")
-    CLOSE_INCIDENT("CloseIncident");
+    JUDGE("Judge"), ASK_APPROVAL("AskApproval"), FENCE("Fence"), PROMOTE("Promote"), VERIFY("Verify"),
+    REDIRECT_TRAFFIC("RedirectTraffic"), GROW("Grow"), CLOSE_INCIDENT("CloseIncident");
 
     private final String label;
 
@@ -20,6 +13,7 @@ public enum StepName {
         this.label = label;
     }
 
+    @JsonValue
     @Override
     public String toString() {
         return label;

@@ -1,11 +1,11 @@
 package io.vaultdr.runtime;
 
 import io.vaultdr.model.Failure;
-
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
@@ -56,6 +56,11 @@ public record Deadline(Clock clock, Instant at) {
                 throw new Failure.Retryable("wait", "interrupted", "The next run continues here.", e);
             }
         }
+    }
+
+    /** Waits as {@link #poll} does until {@code condition} holds. Returns whether it does. */
+    public boolean await(Duration every, BooleanSupplier condition) {
+        return poll(every, () -> condition.getAsBoolean() ? Optional.of(true) : Optional.empty()).isPresent();
     }
 
     /** Whether nothing is left. */

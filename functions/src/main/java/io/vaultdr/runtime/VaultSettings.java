@@ -171,6 +171,11 @@ public record VaultSettings(VaultId vault, Edition edition, Stage stage, String 
         public Bucket(String region, String name, String account) {
             this(region, name, account, Optional.empty());
         }
+
+        /** The address of an object, for people. */
+        public String uri(String object) {
+            return "s3://" + name + "/" + object;
+        }
     }
 
     /** A region from which vaults are probed. */

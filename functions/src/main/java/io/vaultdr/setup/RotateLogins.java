@@ -31,7 +31,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -51,8 +50,17 @@ import java.util.stream.Stream;
  * A secret id stays valid while a snapshot's manifest names it, while any region uses it, and for a day after it was
  * replaced. If a bucket or a region doesn't answer, none is destroyed. Secrets Manager keeps the old versions, because
  * a restored snapshot still knows its old secret ids.
+ *
+ * @param intents the logins that this account can replace in every region
+ * @param side the side whose cluster is in this region
+ * @param serving asks the ledger; throws {@link Failure} if it can't be read
+ * @param own the secrets of this region
+ * @param others the secrets of the other regions
+ * @param stores every bucket; this region's first
  */
-public final class RotateLogins {
+public record RotateLogins(Set<Intent> intents, VaultSettings.Cluster cluster, Side side, Supplier<Serving> serving,
+        LeaderFinder finder, Login login, LoginSecrets own, List<? extends LoginSecrets> others,
+        List<? extends SnapshotStore> stores, Clock clock, VaultMetrics metrics) {
     private static final Logger LOG = LoggerFactory.getLogger(RotateLogins.class);
 
     private static final Duration FINDING = Duration.ofSeconds(10);
@@ -65,44 +73,6 @@ public final class RotateLogins {
 
     /** Few enough that the server doesn't lock the role. */
     private static final int TRIES = 3;
-
-    private final Set<Intent> logins;
-    private final VaultSettings.Cluster cluster;
-    private final Side side;
-    private final Supplier<Serving> serving;
-    private final LeaderFinder finder;
-    private final Login login;
-    private final LoginSecrets own;
-    private final List<? extends LoginSecrets> others;
-    private final List<? extends SnapshotStore> stores;
-    private final Clock clock;
-    private final VaultMetrics metrics;
-
-    /**
-     * A rotation of the logins of one side's cluster.
-     *
-     * @param logins those that this account can replace in every region
-     * @param side whose cluster is in this region
-     * @param serving asks the ledger; throws {@link Failure} if it can't be read
-     * @param own the secrets of this region
-     * @param others the secrets of the other regions
-     * @param stores every bucket; this region's first
-     */
-    public RotateLogins(Set<Intent> logins, VaultSettings.Cluster cluster, Side side, Supplier<Serving> serving,
-            LeaderFinder finder, Login login, LoginSecrets own, List<? extends LoginSecrets> others,
-            List<? extends SnapshotStore> stores, Clock clock, VaultMetrics metrics) {
-        this.logins = Set.copyOf(logins);
-        this.cluster = cluster;
-        this.side = side;
-        this.serving = serving;
-        this.finder = finder;
-        this.login = login;
-        this.own = own;
-        this.others = List.copyOf(others);
-        this.stores = List.copyOf(stores);
-        this.clock = clock;
-        this.metrics = metrics;
-    }
 
     /** How a run ended. */
     public enum Result {
@@ -147,7 +117,7 @@ public final class RotateLogins {
         }
         if (serves.isPresent()) {
             VaultClient node = finder.require(cluster, FINDING);
-            try (Login.Session session = login(node)) {
+            try (Login.Session session = logIn(node)) {
                 work.rotate(session);
             }
         }
@@ -165,7 +135,7 @@ public final class RotateLogins {
      * Logs in with the current version. If that fails, the cluster may be a restored snapshot, so it tries the versions
      * that the newest snapshots know.
      */
-    private Login.Session login(VaultClient node) {
+    private Login.Session logIn(VaultClient node) {
         try {
             return login.to(cluster, node, Intent.ROTATE);
         } catch (Failure.Terminal e) {
@@ -224,7 +194,7 @@ public final class RotateLogins {
                 attempt("read the logins in " + other.region(), () -> there.put(other, other.versions()));
             }
             Map<Intent, Rotation> rotations = new EnumMap<>(Intent.class);
-            for (Intent intent : RotateLogins.this.logins) {
+            for (Intent intent : intents) {
                 String version = here.get(intent);
                 if (version != null) {
                     attempt("rotate the login " + intent, () -> {
@@ -309,18 +279,14 @@ public final class RotateLogins {
                 manifests.forEach(it -> named(it, intent).ifPresent(named::add));
                 List<String> outdated = rotation.outdated(elsewhere, named, now);
                 if (!dryRun) {
-                    outdated.forEach(it -> destroy(session, intent, it));
+                    String path = VaultSetup.role(intent).path() + "/secret-id-accessor/destroy";
+                    outdated.forEach(
+                            it -> session.node().write(session.token(), path, Map.of("secret_id_accessor", it)));
                 }
                 if (!outdated.isEmpty()) {
                     destroyed.put(intent.toString(), outdated.size());
                 }
             });
-        }
-
-        private void destroy(Login.Session session, Intent intent, String accessor) {
-            session.node()
-                    .write(session.token(), VaultSetup.role(intent).path() + "/secret-id-accessor/destroy",
-                            Map.of("secret_id_accessor", accessor));
         }
 
         /** All manifests in all buckets. */
@@ -350,7 +316,7 @@ public final class RotateLogins {
                 if (dryRun) {
                     throw e;
                 }
-                problems.add(what + ": " + Objects.requireNonNull(e.getMessage()));
+                problems.add(what + ": " + e.getMessage());
             }
         }
     }

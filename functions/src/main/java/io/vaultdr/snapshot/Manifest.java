@@ -148,9 +148,9 @@ public record Manifest(String id, VaultId vault, Side side, Instant takenAt, Opt
         /** Whether a server with a seal of {@code type} can't open the snapshot. False if that isn't known. */
         public boolean sealedOtherwise(String type) {
             // Vault before 1.15 always says shamir, and older manifests repeat that.
-            boolean untold = sealType.equals(SealStatus.UNKNOWN_TYPE)
+            boolean unknown = sealType.equals(SealStatus.UNKNOWN_TYPE)
                     || (edition.equals("vault") && sealType.equals("shamir"));
-            return !untold && !sealType.equals(type);
+            return !unknown && !sealType.equals(type);
         }
 
         private static int[] minor(String version) {

@@ -1,8 +1,9 @@
 package io.vaultdr.snapshot;
 
 import io.vaultdr.model.Failure;
-
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The proofs in one bucket. Its methods throw {@link io.vaultdr.model.Failure} if the bucket doesn't answer. */
@@ -26,7 +27,25 @@ public interface Proofs {
 
     /** The same proofs, but each is read only once. A read that failed is repeated. */
     default Proofs remembering() {
-        return new RememberedProofs(this);
+        Proofs bucket = this;
+        Map<String, Optional<Proof>> read = new HashMap<>();
+        return new Proofs() {
+            @Override
+            public String region() {
+                return bucket.region();
+            }
+
+            @Override
+            public Optional<Proof> of(String id) {
+                return read.computeIfAbsent(id, bucket::of);
+            }
+
+            @Override
+            public void write(Proof proof) {
+                bucket.write(proof);
+                read.put(proof.id(), Optional.of(proof));
+            }
+        };
     }
 
     /**

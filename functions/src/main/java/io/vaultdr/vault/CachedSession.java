@@ -3,7 +3,6 @@ package io.vaultdr.vault;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.vaultdr.model.Failure;
-import io.vaultdr.model.Secret;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,13 +87,8 @@ public final class CachedSession {
     /** What is left of its life after a try to renew it. */
     private static Duration renewed(Login.Session known, Duration left) {
         try {
-            Secret token = known.token();
-            long seconds = known.node()
-                    .write(token, "auth/token/renew-self", Map.of())
-                    .path("auth")
-                    .path("lease_duration")
-                    .asLong();
-            return Duration.ofSeconds(seconds);
+            JsonNode answer = known.node().write(known.token(), "auth/token/renew-self", Map.of());
+            return Duration.ofSeconds(answer.path("auth").path("lease_duration").asLong());
         } catch (Failure e) {
             LOG.warn("The kept token was not renewed and ends in {}", left, e);
             return left;

@@ -1,9 +1,6 @@
 package io.vaultdr.vault;
 
 import io.vaultdr.model.Failure;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,13 +11,15 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-
+import java.util.Set;
+import java.util.function.Consumer;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -28,7 +27,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
-import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which servers a cluster's client trusts.
@@ -38,24 +37,20 @@ import javax.net.ssl.X509TrustManager;
  * host
  */
 record ClusterTrust(Optional<String> caPem, Optional<String> serverName) {
-    private static final int DNS_NAME = 2;
+    static final int DNS_NAME = 2;
+    static final int IP_ADDRESS = 7;
 
     /** The context for {@code java.net.http}. */
     SSLContext context() {
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[] {manager()}, null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this runtime has no TLS", e);
-        }
+        return context(_ -> {});
     }
 
-    /** What decides over a certificate. */
-    X509ExtendedTrustManager manager() {
+    /** The same. It gives each server's certificate to {@code shown} before it checks it. */
+    SSLContext context(Consumer<X509Certificate> shown) {
         try {
-            X509ExtendedTrustManager authorities = authorities();
-            return serverName.isPresent() ? new Named(authorities, serverName.get()) : authorities;
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, new TrustManager[] {new ServerTrust(authorities(), serverName, shown)}, null);
+            return context;
         } catch (CertificateException e) {
             throw new Failure.Terminal("read the cluster's CA", "not a PEM certificate",
                     "Let ca in the configuration name a file with the CA's certificate, BEGIN and END lines included",
@@ -109,45 +104,45 @@ record ClusterTrust(Optional<String> caPem, Optional<String> serverName) {
     }
 
     /**
-     * Trusts a chain to the authorities whose first certificate holds one given name. The JDK's own check would look at
-     * the host of the address, and fall back to it after the indicated name.
+     * Trusts a chain to the authorities. With a server name, the first certificate must hold exactly that name: the
+     * JDK's own check would also accept the host of the address.
      */
-    private static final class Named extends X509ExtendedTrustManager {
-        private final X509TrustManager authorities;
-        private final String name;
+    private static final class ServerTrust extends X509ExtendedTrustManager {
+        private final X509ExtendedTrustManager authorities;
+        private final Optional<String> name;
+        private final Consumer<X509Certificate> shown;
 
-        Named(X509TrustManager authorities, String name) {
+        ServerTrust(X509ExtendedTrustManager authorities, Optional<String> name, Consumer<X509Certificate> shown) {
             this.authorities = authorities;
-            this.name = name.toLowerCase(Locale.ROOT);
+            this.name = name.map(it -> it.toLowerCase(Locale.ROOT));
+            this.shown = shown;
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-            authorities.checkServerTrusted(chain, type);
-            for (List<?> alternative : alternatives(chain[0])) {
-                if (alternative.getFirst().equals(DNS_NAME)
-                        && matches(((String) alternative.get(1)).toLowerCase(Locale.ROOT))) {
-                    return;
-                }
-            }
-            throw new CertificateException("the certificate doesn't hold the name " + name);
+            checkServerTrusted(chain, type, (Socket) null);
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type, @Nullable SSLEngine engine)
                 throws CertificateException {
-            checkServerTrusted(chain, type);
+            shown.accept(chain[0]);
+            // Without the connection the JDK doesn't check the host.
+            authorities.checkServerTrusted(chain, type, name.isPresent() ? null : engine);
+            checkName(chain[0]);
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type, @Nullable Socket socket)
                 throws CertificateException {
-            checkServerTrusted(chain, type);
+            shown.accept(chain[0]);
+            authorities.checkServerTrusted(chain, type, name.isPresent() ? null : socket);
+            checkName(chain[0]);
         }
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-            throw new CertificateException("this side asks nobody for a certificate");
+            throw new CertificateException("a client doesn't check the certificates of clients");
         }
 
         @Override
@@ -167,16 +162,33 @@ record ClusterTrust(Optional<String> caPem, Optional<String> serverName) {
             return authorities.getAcceptedIssuers();
         }
 
+        private void checkName(X509Certificate certificate) throws CertificateException {
+            if (name.isPresent() && names(certificate, Set.of(DNS_NAME)).stream()
+                    .noneMatch(it -> matches(it.toLowerCase(Locale.ROOT), name.get()))) {
+                throw new CertificateException("the certificate doesn't hold the name " + name.get());
+            }
+        }
+
         /** RFC 6125: a wildcard stands for exactly the left-most label. */
-        private boolean matches(String pattern) {
+        private static boolean matches(String pattern, String name) {
             int dot = name.indexOf('.');
             return pattern.equals(name) || (pattern.startsWith("*.") && dot > 0 && pattern.indexOf('.', 2) > 0
                     && pattern.substring(1).equals(name.substring(dot)));
         }
+    }
 
-        private static Collection<List<?>> alternatives(X509Certificate certificate) throws CertificateException {
+    /** The certificate's alternative names of these types; none if they can't be read. */
+    static List<String> names(X509Certificate certificate, Set<Integer> types) {
+        try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-            return names == null ? List.of() : names;
+            return names == null
+                    ? List.of()
+                    : names.stream()
+                            .filter(it -> types.contains((Integer) it.getFirst()))
+                            .map(it -> String.valueOf(it.get(1)))
+                            .toList();
+        } catch (CertificateParsingException e) {
+            return List.of();
         }
     }
 }

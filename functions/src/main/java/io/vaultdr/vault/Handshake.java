@@ -1,7 +1,5 @@
 package io.vaultdr.vault;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -9,23 +7,19 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.security.GeneralSecurityException;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-
+import java.util.Set;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a TLS handshake that was made only to check the server.
@@ -35,28 +29,13 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 record Handshake(Optional<Shown> shown, Optional<SSLException> refused) {
     private static final int ALERT_MILLIS = 1_000;
-    private static final int DNS_NAME = 2;
-    private static final int IP_ADDRESS = 7;
 
     /** The contents of a certificate. */
     record Shown(List<String> names, String authority, Instant from, Instant until) {
         private static Shown of(X509Certificate certificate) {
-            return new Shown(alternatives(certificate), certificate.getIssuerX500Principal().getName(),
-                    certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant());
-        }
-
-        private static List<String> alternatives(X509Certificate certificate) {
-            try {
-                var names = certificate.getSubjectAlternativeNames();
-                return names == null
-                        ? List.of()
-                        : names.stream()
-                                .filter(it -> it.getFirst().equals(DNS_NAME) || it.getFirst().equals(IP_ADDRESS))
-                                .map(it -> String.valueOf(it.get(1)))
-                                .toList();
-            } catch (CertificateParsingException e) {
-                return List.of();
-            }
+            return new Shown(ClusterTrust.names(certificate, Set.of(ClusterTrust.DNS_NAME, ClusterTrust.IP_ADDRESS)),
+                    certificate.getIssuerX500Principal().getName(), certificate.getNotBefore().toInstant(),
+                    certificate.getNotAfter().toInstant());
         }
     }
 
@@ -69,14 +48,8 @@ record Handshake(Optional<Shown> shown, Optional<SSLException> refused) {
      */
     static Handshake with(InetAddress address, String host, int port, ClusterTrust trust, Duration limit)
             throws IOException {
-        Recording recording = new Recording(trust.manager());
-        SSLContext context;
-        try {
-            context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[] {recording}, null);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this runtime has no TLS", e);
-        }
+        List<Shown> shown = new ArrayList<>();
+        SSLContext context = trust.context(certificate -> shown.add(Shown.of(certificate)));
         try (Socket plain = new Socket()) {
             int millis = Math.toIntExact(limit.toMillis());
             plain.connect(new InetSocketAddress(address, port), millis);
@@ -84,12 +57,12 @@ record Handshake(Optional<Shown> shown, Optional<SSLException> refused) {
             try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(plain, host, port, true)) {
                 socket.setSSLParameters(parameters(trust, host));
                 socket.startHandshake();
-                return new Handshake(recording.shown(), Optional.empty());
+                return new Handshake(shown.stream().findFirst(), Optional.empty());
             } catch (SSLException e) {
-                if (recording.shown().isEmpty() && e.getCause() instanceof EOFException hungUp) {
+                if (shown.isEmpty() && e.getCause() instanceof EOFException hungUp) {
                     throw hungUp;
                 }
-                return new Handshake(recording.shown(), Optional.of(e));
+                return new Handshake(shown.stream().findFirst(), Optional.of(e));
             }
         }
     }
@@ -130,61 +103,5 @@ record Handshake(Optional<Shown> shown, Optional<SSLException> refused) {
             }
         }
         return parameters;
-    }
-
-    /** Records the server's certificate, and then checks it as our clients do. */
-    private static final class Recording extends X509ExtendedTrustManager {
-        private final X509ExtendedTrustManager trust;
-        private @Nullable X509Certificate shown;
-
-        Recording(X509ExtendedTrustManager trust) {
-            this.trust = trust;
-        }
-
-        Optional<Shown> shown() {
-            return Optional.ofNullable(shown).map(Shown::of);
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, @Nullable Socket socket)
-                throws CertificateException {
-            shown = chain[0];
-            trust.checkServerTrusted(chain, type, socket);
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, @Nullable SSLEngine engine)
-                throws CertificateException {
-            shown = chain[0];
-            trust.checkServerTrusted(chain, type, engine);
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-            shown = chain[0];
-            trust.checkServerTrusted(chain, type);
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-            trust.checkClientTrusted(chain, type);
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, @Nullable SSLEngine engine)
-                throws CertificateException {
-            trust.checkClientTrusted(chain, type, engine);
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, @Nullable Socket socket)
-                throws CertificateException {
-            trust.checkClientTrusted(chain, type, socket);
-        }
-
-        @Override
-        public X509Certificate[] getAcceptedIssuers() {
-            return trust.getAcceptedIssuers();
-        }
     }
 }

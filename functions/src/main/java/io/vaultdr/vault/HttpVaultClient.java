@@ -3,13 +3,9 @@ package io.vaultdr.vault;
 import static com.fasterxml.jackson.databind.node.MissingNode.getInstance;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.vaultdr.model.Failure;
 import io.vaultdr.model.Secret;
 import io.vaultdr.runtime.Json;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +20,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -33,12 +28,13 @@ import java.security.cert.CertificateException;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.time.OffsetDateTime;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -46,13 +42,18 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
-
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@link VaultClient} by {@code java.net.http}. Messages never quote an answer, because it may contain tokens.
+ *
+ * @param http for all calls except snapshots
+ * @param byLiteral whether it connects by IP address. With a host name, the JDK would send that name in the handshake
+ * instead of the configured server name
  */
-final class HttpVaultClient implements VaultClient {
+record HttpVaultClient(URI address, HttpClient http, StreamedResponses longAnswers, boolean byLiteral,
+        HttpVaultClients.Limits limits) implements VaultClient {
     /** The largest JSON answer that is read. */
     private static final long LARGEST_ANSWER = 1 << 20;
 
@@ -64,35 +65,10 @@ final class HttpVaultClient implements VaultClient {
 
     private static final String SNAPSHOT = "sys/storage/raft/snapshot";
 
-    private final URI address;
-    private final HttpClient http;
-    private final StreamedResponses longAnswers;
-    private final boolean byLiteral;
-    private final HttpVaultClients.Limits limits;
-
-    /**
-     * @param http for all but snapshots
-     * @param byLiteral whether the connection is made by IP address, because the JDK lets a host's name overrule the
-     * server name that the handshake is to indicate
-     */
-    HttpVaultClient(URI address, HttpClient http, StreamedResponses longAnswers, boolean byLiteral,
-            HttpVaultClients.Limits limits) {
-        this.address = address;
-        this.http = http;
-        this.longAnswers = longAnswers;
-        this.byLiteral = byLiteral;
-        this.limits = limits;
-    }
-
-    @Override
-    public URI address() {
-        return address;
-    }
-
     @Override
     public Health health() {
         Call call = Call.read("sys/health", null);
-        HttpResponse<byte[]> response = exchange(call, bounded(), limits.answer());
+        HttpResponse<byte[]> response = send(call);
         JsonNode body = json(call, response);
         if (!body.path("initialized").isBoolean()) {
             throw noJson(call, response.statusCode());
@@ -129,9 +105,9 @@ final class HttpVaultClient implements VaultClient {
     public SealStatus sealStatus() {
         JsonNode body = ask(Call.read("sys/seal-status", null));
         String type = body.path("type").asText();
-        // Vault before 1.15 tells there what kind its recovery keys are of.
-        boolean untold = type.equals("shamir") && body.path("recovery_seal").asBoolean();
-        return new SealStatus(untold ? SealStatus.UNKNOWN_TYPE : type, body.path("initialized").asBoolean(),
+        // Vault before 1.15 reports the type of its recovery keys there.
+        boolean unknown = type.equals("shamir") && body.path("recovery_seal").asBoolean();
+        return new SealStatus(unknown ? SealStatus.UNKNOWN_TYPE : type, body.path("initialized").asBoolean(),
                 body.path("sealed").asBoolean(), text(body, "version"), text(body, "cluster_id"));
     }
 
@@ -151,12 +127,10 @@ final class HttpVaultClient implements VaultClient {
         if (!servers.isArray()) {
             throw noJson(call, 200);
         }
-        List<RaftServer> all = new ArrayList<>();
-        for (JsonNode server : servers) {
-            all.add(new RaftServer(server.path("node_id").asText(), server.path("address").asText(),
-                    server.path("leader").asBoolean(), server.path("voter").asBoolean()));
-        }
-        return List.copyOf(all);
+        return servers.valueStream()
+                .map(server -> new RaftServer(server.path("node_id").asText(), server.path("address").asText(),
+                        server.path("leader").asBoolean(), server.path("voter").asBoolean()))
+                .toList();
     }
 
     @Override
@@ -166,19 +140,15 @@ final class HttpVaultClient implements VaultClient {
         if (!data.path("healthy").isBoolean()) {
             throw noJson(call, 200);
         }
+        Set<Map.Entry<String, JsonNode>> servers = data.path("servers").properties();
+        Set<String> healthy = servers.stream()
+                .filter(it -> it.getValue().path("healthy").asBoolean())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toUnmodifiableSet());
+        Map<String, String> versions = servers.stream()
+                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, it -> it.getValue().path("version").asText()));
         return new Autopilot(data.path("healthy").asBoolean(), data.path("failure_tolerance").asInt(),
-                strings(data.path("voters")), strings(data.path("non_voters")),
-                data.path("servers")
-                        .properties()
-                        .stream()
-                        .filter(server -> server.getValue().path("healthy").asBoolean())
-                        .map(Map.Entry::getKey)
-                        .collect(Collectors.toUnmodifiableSet()),
-                data.path("servers")
-                        .properties()
-                        .stream()
-                        .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey,
-                                server -> server.getValue().path("version").asText())));
+                strings(data.path("voters")), strings(data.path("non_voters")), healthy, versions);
     }
 
     @Override
@@ -195,12 +165,8 @@ final class HttpVaultClient implements VaultClient {
     public Initialized initialize(int recoveryShares, int recoveryThreshold) {
         Call call = Call.change("PUT", "sys/init", null,
                 Map.of("recovery_shares", recoveryShares, "recovery_threshold", recoveryThreshold));
-        JsonNode body = accepted(call, exchange(call, bounded(), INIT));
-        Optional<String> root = text(body, "root_token");
-        if (root.isEmpty()) {
-            throw noJson(call, 200);
-        }
-        return new Initialized(Secret.of(root.get()),
+        JsonNode body = accepted(call, send(call, LARGEST_ANSWER, INIT));
+        return new Initialized(secret(call, body, "root_token"),
                 strings(body.path("recovery_keys")).stream().map(Secret::of).toList());
     }
 
@@ -235,7 +201,7 @@ final class HttpVaultClient implements VaultClient {
                     "Load the snapshot into that file first", e);
         }
         Call call = new Call("POST", SNAPSHOT, Effect.RESTORES, token, body);
-        HttpResponse<byte[]> response = exchange(call, bounded(), limit);
+        HttpResponse<byte[]> response = send(call, LARGEST_ANSWER, limit);
         if (response.statusCode() / 100 != 2) {
             throw refused(call, response.statusCode());
         }
@@ -245,11 +211,10 @@ final class HttpVaultClient implements VaultClient {
     public RestoreAnswer restore(Secret token, InputStream archive, long bytes, Duration limit) {
         BodyPublisher body = BodyPublishers.fromPublisher(BodyPublishers.ofInputStream(() -> archive), bytes);
         Call call = new Call("POST", SNAPSHOT, Effect.RESTORES, token, body);
-        int status = exchange(call, bounded(), limit).statusCode();
-        return switch (status / 100) {
-            case 2 -> RestoreAnswer.VERIFIED;
-            default -> status == 400 ? RestoreAnswer.KEY_REFUSED : RestoreAnswer.REFUSED;
-        };
+        int status = send(call, LARGEST_ANSWER, limit).statusCode();
+        return status / 100 == 2 ? RestoreAnswer.VERIFIED
+                : status == 400 ? RestoreAnswer.KEY_REFUSED
+                : RestoreAnswer.REFUSED;
     }
 
     @Override
@@ -258,7 +223,7 @@ final class HttpVaultClient implements VaultClient {
         if (version.isPresent()) {
             call = call.asking("version=" + version.getAsLong());
         }
-        HttpResponse<byte[]> response = exchange(call, bounded(), limits.answer());
+        HttpResponse<byte[]> response = send(call);
         if (response.statusCode() == 404 && response.body().length == 0) {
             return Optional.empty();
         }
@@ -278,14 +243,14 @@ final class HttpVaultClient implements VaultClient {
     @Override
     public Optional<JsonNode> find(Secret token, String path) {
         Call call = Call.read(path, token);
-        HttpResponse<byte[]> response = exchange(call, bounded(), limits.answer());
+        HttpResponse<byte[]> response = send(call);
         return response.statusCode() == 404 ? Optional.empty() : Optional.of(data(accepted(call, response)));
     }
 
     @Override
     public boolean knows(Secret token) {
         Call call = Call.read("auth/token/lookup-self", token);
-        HttpResponse<byte[]> response = exchange(call, bounded(), limits.answer());
+        HttpResponse<byte[]> response = send(call);
         if (response.statusCode() == 403) {
             return false;
         }
@@ -310,8 +275,7 @@ final class HttpVaultClient implements VaultClient {
     @Override
     public List<String> list(Secret token, String path) {
         Call call = Call.read(path, token).asking("list=true");
-        HttpResponse<byte[]> response = exchange(call, BodyHandlers.limiting(BodyHandlers.ofByteArray(), LARGEST_LIST),
-                limits.answer());
+        HttpResponse<byte[]> response = send(call, LARGEST_LIST, limits.answer());
         return response.statusCode() == 404 ? List.of() : strings(accepted(call, response).path("data").path("keys"));
     }
 
@@ -326,24 +290,21 @@ final class HttpVaultClient implements VaultClient {
     public Token loginByAws(String mount, Secret signed) {
         Call call = new Call("POST", "auth/" + mount + "/login", Effect.HARMLESS, null,
                 BodyPublishers.ofString(signed.reveal()));
-        HttpResponse<byte[]> response = exchange(call, bounded(), limits.answer());
+        HttpResponse<byte[]> response = send(call);
         if (response.statusCode() == 400 || response.statusCode() == 403) {
-            AwsRefusal why = AwsRefusal.of(new String(response.body(), StandardCharsets.UTF_8));
-            String seen = "status " + response.statusCode() + ", " + why.seen();
-            throw why == AwsRefusal.STS_UNREACHED
-                    ? new Failure.Retryable(tried(call), seen, why.next())
-                    : new Failure.Terminal(tried(call), seen, why.next());
+            throw AwsRefusal.failure(tried(call), response.statusCode(),
+                    new String(response.body(), StandardCharsets.UTF_8));
         }
         return token(call, accepted(call, response));
     }
 
     private Token token(Call call, JsonNode body) {
         JsonNode auth = body.path("auth");
-        Optional<String> token = text(auth, "client_token");
-        if (token.isEmpty()) {
-            throw noJson(call, 200);
-        }
-        return new Token(Secret.of(token.get()), Duration.ofSeconds(auth.path("lease_duration").asLong()));
+        return new Token(secret(call, auth, "client_token"), Duration.ofSeconds(auth.path("lease_duration").asLong()));
+    }
+
+    private Secret secret(Call call, JsonNode node, String field) {
+        return Secret.of(text(node, field).orElseThrow(() -> noJson(call, 200)));
     }
 
     @Override
@@ -354,7 +315,7 @@ final class HttpVaultClient implements VaultClient {
     @Override
     public Optional<KvVersion> readKv(Secret token, String mount, String path) {
         Call call = Call.read(mount + "/data/" + path, token);
-        HttpResponse<byte[]> response = exchange(call, bounded(), limits.answer());
+        HttpResponse<byte[]> response = send(call);
         if (response.statusCode() == 404) {
             return Optional.empty();
         }
@@ -363,15 +324,13 @@ final class HttpVaultClient implements VaultClient {
         if (!data.path("data").isObject()) {
             throw noJson(call, response.statusCode());
         }
-        Map<String, String> values = new LinkedHashMap<>();
-        data.get("data").properties().forEach(field -> values.put(field.getKey(), field.getValue().asText()));
-        return Optional.of(new KvVersion(data.path("metadata").path("version").asLong(), values));
+        return Optional.of(new KvVersion(data.path("metadata").path("version").asLong(), texts(data.path("data"))));
     }
 
     @Override
     public Optional<JsonNode> newestKv(Secret token, String mount, String path) {
         Call call = Call.read(mount + "/data/" + path, token);
-        HttpResponse<byte[]> response = exchange(call, bounded(), limits.answer());
+        HttpResponse<byte[]> response = send(call);
         // What was deleted is answered with 404 and what is left of it.
         if (response.statusCode() == 404) {
             return Optional.of(json(call, response).path("data")).filter(JsonNode::isObject);
@@ -384,7 +343,7 @@ final class HttpVaultClient implements VaultClient {
     public long writeKv(Secret token, String mount, String path, JsonNode data, long current) {
         Call call = Call.change("POST", mount + "/data/" + path, token,
                 Map.of("options", Map.of("cas", current), "data", data));
-        HttpResponse<byte[]> response = exchange(call, bounded(), limits.answer());
+        HttpResponse<byte[]> response = send(call);
         if (response.statusCode() == 400) {
             throw new Failure.Terminal(tried(call), "status 400",
                     "Somebody wrote there since version " + current + ": look again");
@@ -395,7 +354,7 @@ final class HttpVaultClient implements VaultClient {
     @Override
     public long writeKv(Secret token, String mount, String path, Map<String, String> data) {
         Call call = Call.change("POST", mount + "/data/" + path, token, Map.of("data", data));
-        HttpResponse<byte[]> response = exchange(call, bounded(), limits.answer());
+        HttpResponse<byte[]> response = send(call);
         ready(call, response);
         return version(call, response);
     }
@@ -426,10 +385,8 @@ final class HttpVaultClient implements VaultClient {
     }
 
     private static AuditDevice auditDevice(JsonNode device) {
-        Map<String, String> options = new LinkedHashMap<>();
-        device.path("options").properties().forEach(it -> options.put(it.getKey(), it.getValue().asText()));
-        return new AuditDevice(device.path("type").asText(), device.path("description").asText(), options,
-                device.path("local").asBoolean());
+        return new AuditDevice(device.path("type").asText(), device.path("description").asText(),
+                texts(device.path("options")), device.path("local").asBoolean());
     }
 
     @Override
@@ -468,7 +425,7 @@ final class HttpVaultClient implements VaultClient {
     }
 
     private JsonNode ask(Call call) {
-        return accepted(call, exchange(call, bounded(), limits.answer()));
+        return accepted(call, send(call));
     }
 
     private JsonNode accepted(Call call, HttpResponse<byte[]> response) {
@@ -483,13 +440,14 @@ final class HttpVaultClient implements VaultClient {
         return response.body().length == 0 ? getInstance() : json(call, response);
     }
 
-    private static BodyHandler<byte[]> bounded() {
-        return BodyHandlers.limiting(BodyHandlers.ofByteArray(), LARGEST_ANSWER);
+    private HttpResponse<byte[]> send(Call call) {
+        return send(call, LARGEST_ANSWER, limits.answer());
     }
 
-    /** Sends the call and waits for what {@code handler} waits for. */
-    private <T> HttpResponse<T> exchange(Call call, BodyHandler<T> handler, Duration limit) {
-        return within(call, limit, () -> http.send(request(call), handler));
+    /** Sends the call and waits up to {@code limit} for its whole answer of at most {@code largest} bytes. */
+    private HttpResponse<byte[]> send(Call call, long largest, Duration limit) {
+        return within(call, limit,
+                () -> http.send(request(call), BodyHandlers.limiting(BodyHandlers.ofByteArray(), largest)));
     }
 
     /** On a thread of its own, because looking up a name can't be given a time-out. */
@@ -573,7 +531,7 @@ final class HttpVaultClient implements VaultClient {
         }
         if (cause instanceof IOException) {
             // Its message may quote what the server sent, so only its kind is passed on.
-            return lost(call, "the answer broke off or was none (" + kind(cause) + ")");
+            return lost(call, "the answer broke off or was none (" + cause.getClass().getSimpleName() + ")");
         }
         throw new IllegalStateException(tried(call), cause);
     }
@@ -622,10 +580,6 @@ final class HttpVaultClient implements VaultClient {
         return call.method() + " " + call.path() + " on " + address;
     }
 
-    private static String kind(Throwable cause) {
-        return cause.getClass().getSimpleName();
-    }
-
     private JsonNode json(Call call, HttpResponse<byte[]> response) {
         try {
             JsonNode body = Json.MAPPER.readTree(response.body());
@@ -640,11 +594,7 @@ final class HttpVaultClient implements VaultClient {
     }
 
     private static BodyPublisher json(Map<String, ?> body) {
-        try {
-            return BodyPublishers.ofByteArray(Json.MAPPER.writeValueAsBytes(body));
-        } catch (IOException e) {
-            throw new IllegalStateException("write JSON", e);
-        }
+        return BodyPublishers.ofString(Json.text(body));
     }
 
     private URI uri(Call call, String text) {
@@ -669,17 +619,20 @@ final class HttpVaultClient implements VaultClient {
     /** Go's zero time means that there is none. */
     private static Optional<Instant> time(String text) {
         try {
-            Instant time = java.time.OffsetDateTime.parse(text).toInstant();
-            return time.isAfter(Instant.EPOCH) ? Optional.of(time) : Optional.empty();
+            return Optional.of(OffsetDateTime.parse(text).toInstant()).filter(Instant.EPOCH::isBefore);
         } catch (DateTimeException e) {
             return Optional.empty();
         }
     }
 
     private static List<String> strings(JsonNode array) {
-        List<String> all = new ArrayList<>();
-        array.forEach(item -> all.add(item.asText()));
-        return List.copyOf(all);
+        return array.valueStream().map(JsonNode::asText).toList();
+    }
+
+    private static Map<String, String> texts(JsonNode object) {
+        Map<String, String> texts = new LinkedHashMap<>();
+        object.properties().forEach(field -> texts.put(field.getKey(), field.getValue().asText()));
+        return texts;
     }
 
     private void close(InputStream in) {

@@ -48,9 +48,9 @@ public final class HttpVaultClients implements VaultClients {
      *
      * @param caPem a side's CA as PEM; empty: the runtime's own authorities
      */
-    public static HttpVaultClients of(VaultSettings vault, Function<Side, Optional<String>> caPem, Limits limits) {
+    public static HttpVaultClients of(VaultSettings vault, Function<Side, Optional<String>> caPem) {
         return new HttpVaultClients(
-                cluster -> caPem.apply(vault.dr().equals(Optional.of(cluster)) ? Side.DR : Side.HOME), limits);
+                cluster -> caPem.apply(vault.dr().equals(Optional.of(cluster)) ? Side.DR : Side.HOME), Limits.DEFAULT);
     }
 
     @Override

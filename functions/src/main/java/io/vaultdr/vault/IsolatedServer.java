@@ -4,10 +4,6 @@ import io.vaultdr.model.Secret;
 import io.vaultdr.runtime.Directories;
 import io.vaultdr.runtime.Json;
 import io.vaultdr.runtime.VaultSettings;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,7 +13,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
@@ -29,8 +24,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A temporary server for one restore: one node with Raft storage that listens on loopback only. All of its files are in
@@ -226,9 +225,7 @@ public final class IsolatedServer implements AutoCloseable {
     public void close() {
         closed = true;
         kill(process.toHandle());
-        for (Thread thread : threads) {
-            join(thread);
-        }
+        threads.forEach(IsolatedServer::join);
         wipe(spec.directory(), spec.binary());
     }
 
@@ -269,7 +266,7 @@ public final class IsolatedServer implements AutoCloseable {
                 one.onExit().get(KILL.toMillis(), TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-            } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
+            } catch (ExecutionException | TimeoutException e) {
                 LOG.error("A server can't be ended: process {}", one.pid());
             }
         }
@@ -299,7 +296,7 @@ public final class IsolatedServer implements AutoCloseable {
     private void watch() {
         List<ProcessHandle> plugins = List.of();
         for (int round = 0; !closed && process.isAlive(); round++) {
-// Finding them reads every process of the machine, so it is done once a second.
+            // Finding them reads every process of the machine, so it is done once a second.
             if (round % 10 == 0) {
                 plugins = process.descendants().toList();
             }
@@ -352,8 +349,6 @@ public final class IsolatedServer implements AutoCloseable {
                     return FileVisitResult.CONTINUE;
                 }
             });
-        } catch (NoSuchFileException e) {
-            return 0;
         } catch (IOException e) {
             LOG.warn("The isolated server's files can't be counted");
         }

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  * Finds the active node by asking all nodes at once. Only a 200 from the active node itself counts. After a quorum was
  * lost, standbys still answer 429 and name a dead leader, so the node that a standby names is asked too.
  */
-public final class LeaderFinder {
+public record LeaderFinder(VaultClients clients) {
     /**
      * How many connections are tried behind one name. With five nodes, this misses one of them once in a thousand
      * times.
@@ -32,13 +32,6 @@ public final class LeaderFinder {
 
     /** The pause before silent nodes are asked again. */
     private static final Duration AGAIN = Duration.ofMillis(500);
-
-    private final VaultClients clients;
-
-    /** A finder that asks through {@code clients}. */
-    public LeaderFinder(VaultClients clients) {
-        this.clients = clients;
-    }
 
     /** The result of asking all nodes. */
     public sealed interface Finding {
@@ -62,16 +55,16 @@ public final class LeaderFinder {
 
             /** Whether at least one node answered, and all of those are sealed. */
             public boolean sealed() {
-                return !silent() && answers.stream()
-                        .flatMap(answer -> answer.status().stream())
-                        .allMatch(NodeStatus.SEALED::equals);
+                return only(NodeStatus.SEALED);
             }
 
             /** Whether at least one node answered, and all of those are not initialised. */
             public boolean blank() {
-                return !silent() && answers.stream()
-                        .flatMap(answer -> answer.status().stream())
-                        .allMatch(NodeStatus.NOT_INITIALISED::equals);
+                return only(NodeStatus.NOT_INITIALISED);
+            }
+
+            private boolean only(NodeStatus status) {
+                return !silent() && answers.stream().flatMap(it -> it.status().stream()).allMatch(status::equals);
             }
 
             /** What each node said, for people. */
@@ -159,19 +152,20 @@ public final class LeaderFinder {
      * @throws Failure.Retryable if no node is active; it says what each one answered
      */
     public VaultClient require(VaultSettings.Cluster cluster, Duration limit) {
-        return require(cluster, limit, LeaderFinder::silent);
+        return require(cluster, limit, Finding.NoneActive::silent);
     }
 
     /** The same, but it also waits for the end of an election. */
     public VaultClient await(VaultSettings.Cluster cluster, Duration limit) {
-        return require(cluster, limit, Finding.NoneActive.class::isInstance);
+        return require(cluster, limit, _ -> true);
     }
 
-    private VaultClient require(VaultSettings.Cluster cluster, Duration limit, Predicate<Finding> again) {
+    private VaultClient require(VaultSettings.Cluster cluster, Duration limit, Predicate<Finding.NoneActive> again) {
         Clock clock = Clock.systemUTC();
         Deadline deadline = new Deadline(clock, clock.instant().plus(limit));
         Finding found = find(cluster, limit);
-        while (again.test(found) && deadline.left().compareTo(AGAIN) > 0 && !Thread.currentThread().isInterrupted()) {
+        while (found instanceof Finding.NoneActive last && again.test(last) && deadline.left().compareTo(AGAIN) > 0
+                && !Thread.currentThread().isInterrupted()) {
             Sleep.on(clock).accept(clock.instant().plus(AGAIN));
             found = find(cluster, deadline.left());
         }
@@ -187,10 +181,6 @@ public final class LeaderFinder {
                                 .findFirst()
                                 .orElse("Try again once a node is unsealed and leads"));
         };
-    }
-
-    private static boolean silent(Finding found) {
-        return found instanceof Finding.NoneActive none && none.silent();
     }
 
     private void ask(VaultSettings.Cluster cluster, URI address, BlockingQueue<Asked> answers, List<URI> asked,

@@ -42,6 +42,9 @@ public final class Login {
     /** Where the AppRole auth method of these logins is mounted: one of their own, whose settings are ours. */
     public static final String MOUNT = "vault-dr";
 
+    /** What a person does about a login or a policy that is missing or old. */
+    static final String RUN_SETUP = "Run ./vault-dr setup for this vault and apply what it prints";
+
     private static final Logger LOG = LoggerFactory.getLogger(Login.class);
     private static final String CURRENT = "AWSCURRENT";
 
@@ -204,11 +207,7 @@ public final class Login {
         }
     }
 
-    /**
-     * The same, by the prefix of the secrets' names.
-     *
-     * @throws Failure.Terminal where the secret is missing or isn't what setup wrote
-     */
+    /** The same, by the prefix of the secrets' names. */
     public void check(String login, Intent intent) {
         read(login + "/" + intent, "");
     }
@@ -222,9 +221,7 @@ public final class Login {
 
     private Credentials read(String name, String version) {
         GetSecretValueResponse read = asked(name,
-                () -> version.isEmpty()
-                        ? secrets.getSecretValue(r -> r.secretId(name))
-                        : secrets.getSecretValue(r -> r.secretId(name).versionId(version)));
+                () -> secrets.getSecretValue(r -> r.secretId(name).versionId(version.isEmpty() ? null : version)));
         JsonNode secret;
         try {
             secret = Json.MAPPER.readTree(Optional.ofNullable(read.secretString()).orElse(""));
@@ -276,23 +273,17 @@ public final class Login {
             return call.get();
         } catch (ResourceNotFoundException e) {
             throw unusable(name, "no such secret, or no such version of it, in this region");
-        } catch (AwsServiceException e) {
-            if (e.statusCode() / 100 == 4 && !e.isThrottlingException()) {
-                throw unusable(name, e.awsErrorDetails().errorCode());
-            }
-            throw unanswered(name, e);
         } catch (SdkException e) {
-            throw unanswered(name, e);
+            if (e instanceof AwsServiceException answer && answer.statusCode() / 100 == 4
+                    && !answer.isThrottlingException()) {
+                throw unusable(name, answer.awsErrorDetails().errorCode());
+            }
+            throw new Failure.Retryable("read the secret " + name, "Secrets Manager gave no answer",
+                    "Check that the function's network reaches Secrets Manager", e);
         }
     }
 
     private static Failure unusable(String name, String seen) {
-        return new Failure.Terminal("read the secret " + name, seen,
-                "Run ./vault-dr setup for this vault and apply what it prints");
-    }
-
-    private static Failure unanswered(String name, SdkException e) {
-        return new Failure.Retryable("read the secret " + name, "Secrets Manager gave no answer",
-                "Check that the function's network reaches Secrets Manager", e);
+        return new Failure.Terminal("read the secret " + name, seen, RUN_SETUP);
     }
 }

@@ -1,12 +1,11 @@
 package io.vaultdr.vault;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.vaultdr.model.Check;
 import io.vaultdr.model.Failure;
+import io.vaultdr.runtime.Parallel;
 import io.vaultdr.runtime.VaultSettings;
 import io.vaultdr.vault.VaultClient.Health;
-
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -27,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -35,6 +35,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Checks a cluster's servers step by step: the DNS name, the connection, the certificate and the node's health; then
@@ -43,13 +45,8 @@ import java.util.concurrent.TimeoutException;
  * <p>
  * Changes nothing, except that it creates a token and revokes it.
  */
-public final class ServerChecks {
-    private final VaultSettings.Edition edition;
-    private final HttpVaultClients clients;
-    private final Login login;
-    private final Clock clock;
-    private final Limits limits;
-
+public record ServerChecks(VaultSettings.Edition edition, HttpVaultClients clients, Login login, Clock clock,
+        Limits limits) {
     /**
      * How long a stage may take.
      *
@@ -83,29 +80,12 @@ public final class ServerChecks {
     public record Access(Login.Intent intent, Map<String, Set<String>> needs) {}
 
     /**
-     * Looks at servers of {@code edition} through {@code clients}, with the secrets that {@code login} reads.
-     */
-    public ServerChecks(VaultSettings.Edition edition, HttpVaultClients clients, Login login, Clock clock,
-            Limits limits) {
-        this.edition = edition;
-        this.clients = clients;
-        this.login = login;
-        this.clock = clock;
-        this.limits = limits;
-    }
-
-    /**
      * Looks at all of {@code cluster}'s nodes at once, and then logs in to the one that leads.
      *
      * @param access empty where the function doesn't log in
      */
     public List<Check> look(VaultSettings.Cluster cluster, Expected expected, Optional<Access> access) {
-        List<FutureTask<List<Check>>> looks = cluster.nodes()
-                .stream()
-                .map(node -> new FutureTask<>(() -> node(cluster, node, expected)))
-                .toList();
-        looks.forEach(look -> Thread.ofVirtual().name("look at a node").start(look));
-        List<List<Check>> nodes = looks.stream().map(ServerChecks::joined).toList();
+        List<List<Check>> nodes = Parallel.each(cluster.nodes(), node -> node(cluster, node, expected));
         boolean oneIsWell = nodes.stream().anyMatch(ServerChecks::well);
         List<Check> checks = new ArrayList<>();
         for (List<Check> node : nodes) {
@@ -137,14 +117,9 @@ public final class ServerChecks {
                 : checks;
     }
 
-    private interface Stage {
-        Check look();
-    }
-
-    private static void then(List<Check> before, String name, String target, Stage stage) {
+    private static void then(List<Check> before, String name, String target, Supplier<Check> step) {
         Optional<Check> failed = before.stream().filter(check -> check.result() == Check.Result.FAILED).findFirst();
-        before.add(
-                failed.isPresent() ? Check.notLookedAt(name, target, failed.get().name() + " failed") : stage.look());
+        before.add(failed.isPresent() ? Check.notLookedAt(name, target, failed.get().name() + " failed") : step.get());
     }
 
     private Check resolve(URI node, List<InetAddress> found) {
@@ -246,7 +221,7 @@ public final class ServerChecks {
                             ? "Renew the certificate: it ends " + shown.until()
                             : "");
         }
-        if (shown.until().isBefore(now) || expired(handshake)) {
+        if (shown.until().isBefore(now) || caused(handshake, CertificateExpiredException.class)) {
             return Check.failed(Check.TLS, target,
                     saw + ": it, or its authority, has ended; it is good until " + shown.until(),
                     "Renew the certificate on the servers and let them load it (SIGHUP)");
@@ -265,10 +240,6 @@ public final class ServerChecks {
                         "Issue one that holds that name, or set serverName to a name that it holds");
     }
 
-    private static boolean expired(Handshake handshake) {
-        return caused(handshake, CertificateExpiredException.class);
-    }
-
     /** Whether no chain to an authority was found; a name that isn't held is something else. */
     private static boolean untrusted(Handshake handshake) {
         return caused(handshake, CertPathValidatorException.class) || caused(handshake, CertPathBuilderException.class)
@@ -276,14 +247,8 @@ public final class ServerChecks {
     }
 
     private static boolean caused(Handshake handshake, Class<? extends Exception> kind) {
-        Throwable at = handshake.refused().orElse(null);
-        while (at != null) {
-            if (kind.isInstance(at)) {
-                return true;
-            }
-            at = at.getCause();
-        }
-        return false;
+        return Stream.<Throwable>iterate(handshake.refused().orElseThrow(), Objects::nonNull, Throwable::getCause)
+                .anyMatch(kind::isInstance);
     }
 
     private Check health(VaultSettings.Cluster cluster, URI node, String target, Expected expected) {
@@ -322,37 +287,26 @@ public final class ServerChecks {
 
     private List<Check> logIn(VaultSettings.Cluster cluster, Expected expected, Access access) {
         String target = cluster.login() + "/" + access.intent();
-        List<Check> checks = new ArrayList<>();
         if (expected != Expected.SERVING) {
-            checks.add(Check.of(Check.LOGIN, target, () -> {
+            Check secret = Check.of(Check.LOGIN, target, () -> {
                 login.check(cluster, access.intent());
                 return "the secret is there; the servers know no login now";
-            }));
-            checks.add(Check.notLookedAt(Check.POLICY, target, "this side doesn't serve"));
-            return checks;
+            });
+            return List.of(secret, Check.notLookedAt(Check.POLICY, target, "this side doesn't serve"));
         }
-        return switch (new LeaderFinder(clients).find(cluster, limits.name())) {
-            case LeaderFinder.Finding.NoneActive none -> {
-                checks.add(Check.failed(Check.LEADER, cluster.address().toString(), "no node leads: " + none,
-                        "Let a majority of the nodes run unsealed and reach each other: docs/runbooks/cluster-unreachable.md#down"));
-                checks.add(Check.notLookedAt(Check.LOGIN, target, "no node leads"));
-                checks.add(Check.notLookedAt(Check.POLICY, target, "no node leads"));
-                yield checks;
-            }
-            case LeaderFinder.Finding.Active(VaultClient node, Health _) -> {
-                checks.add(Check.ok(Check.LEADER, cluster.address().toString(), node.address() + " leads"));
-                checks.addAll(logIn(cluster, node, target, access));
-                yield checks;
-            }
-        };
-    }
-
-    private List<Check> logIn(VaultSettings.Cluster cluster, VaultClient node, String target, Access access) {
+        LeaderFinder.Finding found = new LeaderFinder(clients).find(cluster, limits.name());
+        if (!(found instanceof LeaderFinder.Finding.Active(VaultClient node, Health _))) {
+            return List.of(Check.failed(Check.LEADER, cluster.address().toString(), "no node leads: " + found,
+                    "Let a majority of the nodes run unsealed and reach each other: docs/runbooks/cluster-unreachable.md#down"),
+                    Check.notLookedAt(Check.LOGIN, target, "no node leads"),
+                    Check.notLookedAt(Check.POLICY, target, "no node leads"));
+        }
+        Check leader = Check.ok(Check.LEADER, cluster.address().toString(), node.address() + " leads");
         try (Login.Session session = login.to(cluster, node, access.intent())) {
-            return List.of(Check.ok(Check.LOGIN, target, "logged in to " + node.address()),
+            return List.of(leader, Check.ok(Check.LOGIN, target, "logged in to " + node.address()),
                     policy(session, target, access.needs()));
         } catch (Failure e) {
-            return List.of(Check.failed(Check.LOGIN, target, e),
+            return List.of(leader, Check.failed(Check.LOGIN, target, e),
                     Check.notLookedAt(Check.POLICY, target, Check.LOGIN + " failed"));
         }
     }
@@ -369,8 +323,7 @@ public final class ServerChecks {
                     .write(session.token(), "sys/capabilities-self", Map.of("paths", List.copyOf(needs.keySet())));
         } catch (Failure e) {
             // Only a policy that is older than this check lacks it, and no function needs it.
-            return new Check(Check.POLICY, target, Check.Result.NOT_LOOKED_AT, e.seen(),
-                    "Run ./vault-dr setup for this vault and apply what it prints");
+            return new Check(Check.POLICY, target, Check.Result.NOT_LOOKED_AT, e.seen(), Login.RUN_SETUP);
         }
         Map<String, Set<String>> lacks = new TreeMap<>();
         needs.forEach((path, wanted) -> {
@@ -382,19 +335,7 @@ public final class ServerChecks {
         });
         return lacks.isEmpty()
                 ? Check.ok(Check.POLICY, target, "allows all " + needs.size() + " paths")
-                : Check.failed(Check.POLICY, target, "it lacks " + lacks,
-                        "Run ./vault-dr setup for this vault and apply what it prints");
-    }
-
-    private static List<Check> joined(FutureTask<List<Check>> look) {
-        try {
-            return look.get();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("look at a node", e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new Failure.Retryable("look at the nodes", "interrupted", "Look again", e);
-        }
+                : Check.failed(Check.POLICY, target, "it lacks " + lacks, Login.RUN_SETUP);
     }
 
     private static int port(URI node) {

@@ -1,7 +1,5 @@
 package io.vaultdr.vault;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-
 import io.vaultdr.model.Failure;
 import io.vaultdr.model.Secret;
 import io.vaultdr.runtime.Json;
@@ -52,8 +50,8 @@ public record SignedIdentity(String region, AwsCredentialsProvider credentials, 
         body.put("iam_http_request_method", signed.method().name());
         body.put("iam_request_url", base64(signed.getUri().toString()));
         body.put("iam_request_body", base64(BODY));
-        body.put("iam_request_headers", base64(json(signed.headers())));
-        return Secret.of(json(body));
+        body.put("iam_request_headers", base64(Json.text(signed.headers())));
+        return Secret.of(Json.text(body));
     }
 
     private SdkHttpRequest signed(AwsLogin login) {
@@ -84,13 +82,5 @@ public record SignedIdentity(String region, AwsCredentialsProvider credentials, 
 
     private static String base64(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
-    }
-
-    private static String json(Map<String, ?> map) {
-        try {
-            return Json.MAPPER.writeValueAsString(map);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a map of texts always becomes JSON", e);
-        }
     }
 }

@@ -40,7 +40,7 @@ class FreshnessTest {
     private static final Serving HOME = Serving.ALWAYS_HOME;
 
     private final Map<String, Double> published = new TreeMap<>();
-    private MissingCopies.CopyRules owed = MissingCopies.CopyRules.ALL;
+    private MissingCopies.CopyRules copyRules = MissingCopies.CopyRules.ALL;
 
     @Test
     void publishesTheAgeOfTheNewestInItsOwnRegion() {
@@ -64,7 +64,7 @@ class FreshnessTest {
     /** What it lacks may be gone on purpose there; what home lacks can't be fetched. */
     @Test
     void countsOnlyTheNewestThatAnotherAccountLacks() {
-        owed = MissingCopies.CopyRules.last(2, Set.of("eu-central-1"));
+        copyRules = MissingCopies.CopyRules.last(2, Set.of("eu-central-1"));
 
         check(HOME, new Listed("eu-west-1", at(900, 0), at(600, 0), at(60, 0)),
                 new Listed("eu-central-1", at(600, 0), at(300, 0)));
@@ -205,9 +205,8 @@ class FreshnessTest {
 
     private Freshness freshness(Supplier<Serving> serving, List<Proofs> proofs,
             Optional<Supplier<SealKeys.State>> sealKey, SnapshotStore... stores) {
-        return new Freshness("eu-west-1",
-                new Freshness.Watched(List.of(stores), proofs, sealKey, Duration.ofMinutes(15), owed), serving, CLOCK,
-                this::publish);
+        return new Freshness("eu-west-1", List.of(stores), proofs, sealKey, Duration.ofMinutes(15), copyRules, serving,
+                CLOCK, this::publish);
     }
 
     private void publish(List<Measure> measures) {
