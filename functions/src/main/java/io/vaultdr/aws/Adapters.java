@@ -96,7 +96,7 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
         return new DynamoDbLedger(aws.dynamoDb(dr().region()), failover().table(), vault.vault());
     }
 
-    /** What the vantages observed. It lies beside the ledger. */
+    /** The results of the health checks. They are in the ledger's table. */
     public EvidenceLog evidence() {
         return new DynamoDbEvidence(aws.dynamoDb(dr().region()), failover().table(),
                 vault.vantages().stream().map(VaultSettings.Vantage::region).toList());
@@ -201,8 +201,8 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
     }
 
     /**
-     * The side that does what only one region may do: the one that serves, or that leads an active-active cluster. For
-     * functions that reach the servers.
+     * The side that does the work which only one region may do. It is the side that serves, or that leads an
+     * active-active cluster. The function must be able to reach the servers.
      */
     public Serving leading() {
         return vault.activeActive()
@@ -224,7 +224,7 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
                 .toList();
     }
 
-    /** The marks that keep home's servers stopped. One lies beside each traffic flag that is an object. */
+    /** The marks that keep home's servers stopped. Each flag bucket has one. */
     public List<QuarantineMark> quarantineMarks() {
         return vault.traffic()
                 .stream()
@@ -256,7 +256,7 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
                         drCatalog(), drProofs(), clock()));
     }
 
-    /** How DR's server is configured, as it was read last. Only home has a standby. */
+    /** The last known configuration of DR's server. Only home has a standby. */
     public Optional<NodeConfiguration> standby() {
         return side() == Side.HOME && vault.failover().isPresent() ? evidence().standby() : Optional.empty();
     }
@@ -283,7 +283,7 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
                 pager()), metrics(), clock());
     }
 
-    /** The side whose cluster is in this region; fails where none is. */
+    /** The side whose cluster is in this region. Fails if there is none. */
     public Side side() {
         return sideHere().orElseThrow(
                 () -> missing("has no cluster in " + region, "Deploy this function only where a cluster is"));

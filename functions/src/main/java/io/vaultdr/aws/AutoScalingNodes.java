@@ -92,7 +92,7 @@ public record AutoScalingNodes(AutoScalingClient autoScaling, String group) impl
     }
 
     /**
-     * {@inheritDoc} An activity that hasn't ended names its instance in its description only.
+     * {@inheritDoc} A running activity names its instance only in its description.
      *
      * @see <a href=
      * "https://docs.aws.amazon.com/autoscaling/ec2/APIReference/API_DescribeScalingActivities.html">DescribeScalingActivities</a>

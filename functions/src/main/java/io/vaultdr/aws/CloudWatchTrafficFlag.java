@@ -30,9 +30,7 @@ public record CloudWatchTrafficFlag(CloudWatchClient cloudWatch, Flag.InMetric f
         return flag.region() + " (" + flag.alarm() + ")";
     }
 
-    /**
-     * Whether the alarm is in ALARM. It changes a minute or two after a datapoint, and then stays.
-     */
+    /** Whether the alarm is in ALARM. It changes a minute or two after a datapoint, and then stays. */
     @Override
     public boolean raised() {
         List<MetricAlarm> found = AwsCalls.read("look at the alarm in " + place(),

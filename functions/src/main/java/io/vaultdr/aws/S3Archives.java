@@ -30,7 +30,7 @@ public record S3Archives(AwsClients clients, VaultSettings.Bucket bucket) {
     public sealed interface State {
         record AtOnce(String storageClass) implements State {}
 
-        /** Only after it was restored. */
+        /** It can be read only after S3 has restored it. */
         record Frozen(String storageClass, long bytes) implements State {}
 
         record Thawing(String storageClass) implements State {}

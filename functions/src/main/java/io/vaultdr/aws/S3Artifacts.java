@@ -38,7 +38,6 @@ public final class S3Artifacts implements Artifacts {
         }
     }
 
-    /** Programs that {@code s3} has, kept in {@code directory}. */
     public S3Artifacts(S3Client s3, Path directory) {
         this.s3 = s3;
         this.directory = directory;

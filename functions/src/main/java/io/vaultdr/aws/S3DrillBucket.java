@@ -42,7 +42,7 @@ public record S3DrillBucket(S3Client s3, VaultSettings.Bucket bucket) implements
         return written
                 ? bytes
                 : read(key).orElseThrow(() -> new Failure.Retryable("write " + place(key),
-                        "another attempt's was there and is gone", "It is written again"));
+                        "another attempt wrote it, and now it is gone", "It is written again"));
     }
 
     @Override

@@ -34,7 +34,7 @@ public final class S3ObjectVersions implements ObjectVersions {
     private static final String FROZEN = "retention/frozen.json";
     private static final String ACCEPTED = "retention/accepted.json";
 
-    /** S3 takes no more in one call. */
+    /** The most versions that S3 deletes in one call. */
     private static final int BATCH = 1000;
 
     private static final Duration LARGE = Duration.ofSeconds(30);
@@ -127,7 +127,7 @@ public final class S3ObjectVersions implements ObjectVersions {
      */
     @Override
     public Optional<Hold> hold(Version version, Instant now) {
-        return AwsCalls.find("look what holds " + objects.name(version.key()), NoSuchKeyException.class,
+        return AwsCalls.find("read the locks of " + objects.name(version.key()), NoSuchKeyException.class,
                 () -> s3.headObject(r -> r.bucket(bucket.name())
                         .key(version.key())
                         .versionId(version.versionId())

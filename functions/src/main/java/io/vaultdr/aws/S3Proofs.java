@@ -34,7 +34,7 @@ public final class S3Proofs implements Proofs, ProofClaims {
 
     @Override
     public void write(Proof proof) {
-        // Written again it says the same, so an answer that was lost does no harm.
+        // A repeated write has the same content, so a lost answer does no harm.
         objects.write(Proof.key(proof.id()), proof);
     }
 

@@ -6,11 +6,7 @@ import java.util.Optional;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.secretsmanager.model.ResourceNotFoundException;
 
-/**
- * A secret in Secrets Manager of one region.
- *
- * @param secrets of {@code region}
- */
+/** A secret in Secrets Manager. {@code secrets} is a client of {@code region}. */
 public record SecretsManagerSecret(String region, SecretsManagerClient secrets, String name) implements StoredSecret {
     /** Whether the secret exists. Its value isn't read. */
     public boolean exists() {

@@ -48,10 +48,10 @@ public record SsmCommands(Function<String, SsmClient> clients, Clock clock, Dura
     }
 
     /**
-     * Reads how a server is configured, which the API of a blank one doesn't say: runs {@code document} on the
-     * cluster's instances, and reads what it prints on one of them.
+     * Reads a server's configuration, because the API of a blank server doesn't report it. Runs {@code document} on the
+     * cluster's instances, and reads its output on one of them.
      *
-     * @throws Failure where nothing could be read, with the reason
+     * @throws Failure if nothing could be read
      */
     public NodeConfiguration read(VaultSettings.Cluster cluster, String document, Duration limit) {
         SsmClient ssm = clients.apply(cluster.region());
@@ -129,7 +129,7 @@ public record SsmCommands(Function<String, SsmClient> clients, Clock clock, Dura
     }
 
     private List<CommandInvocation> invocations(SsmClient ssm, String command) {
-        return AwsCalls.write("look after command " + command,
+        return AwsCalls.write("check command " + command,
                 "It was accepted. Check whether it ran before you send it again.",
                 () -> ssm
                         .listCommandInvocationsPaginator(request -> request.commandId(command)

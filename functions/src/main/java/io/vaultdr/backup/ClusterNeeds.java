@@ -40,7 +40,7 @@ final class ClusterNeeds {
     record Read(Map<String, AuditDevice> audit, List<Plugin> plugins, List<String> sealedNamespaces) {}
 
     /**
-     * Reads.
+     * Reads all of it from {@code node}.
      *
      * @param noticed gets a sentence for each kind that couldn't be read
      */
@@ -55,9 +55,7 @@ final class ClusterNeeds {
         return new Read(audit, List.copyOf(needs.plugins), List.copyOf(needs.sealed));
     }
 
-    /**
-     * Plugins that aren't built in, of the engines and auth methods of a namespace; {@code ""} or ends with a slash.
-     */
+    /** Adds the external plugins that are mounted in a namespace. Its name is empty or ends with a slash. */
     private void mounted(String namespace) {
         Map.of("auth", "auth", "mounts", "secret")
                 .forEach((path, type) -> node.read(token, namespace + "sys/" + path)
@@ -82,7 +80,7 @@ final class ClusterNeeds {
         }
     }
 
-    /** One that is locked, or was deleted just now, doesn't hide the others. */
+    /** A namespace that is locked or was just deleted doesn't hide the others. */
     private void within(String namespace, int levels) {
         try {
             mounted(namespace);
@@ -94,7 +92,7 @@ final class ClusterNeeds {
         }
     }
 
-    /** Nothing for a namespace without a seal of its own, of which the server says that it isn't sealable. */
+    /** A missing node if the namespace has no seal of its own: the server refuses the call then. */
     private JsonNode seal(String path) {
         try {
             return node.read(token, path);

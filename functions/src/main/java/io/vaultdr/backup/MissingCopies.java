@@ -41,7 +41,7 @@ public record MissingCopies(List<? extends SnapshotStore> stores, List<? extends
     /** How many of the newest snapshots are compared: two days of an hourly schedule. */
     static final int COMPARED = 48;
 
-    /** A copy isn't begun with less time than this. */
+    /** A copy starts only if this much time is left. */
     private static final Duration WORTHWHILE = Duration.ofSeconds(20);
 
     /** How many of the newest snapshots' proofs are compared at each run. */
@@ -89,9 +89,7 @@ public record MissingCopies(List<? extends SnapshotStore> stores, List<? extends
     /** A snapshot that the bucket {@code from} has and the bucket {@code to} lacks. */
     public record Missing(String id, SnapshotStore from, SnapshotStore to) {}
 
-    /**
-     * The missing copies of the newest snapshots, newest first. Buckets that don't answer are left out.
-     */
+    /** The missing copies of the newest snapshots, newest first. Buckets that don't answer are left out. */
     List<Missing> find() {
         List<Optional<List<String>>> ids = Parallel.each(stores, store -> {
             try {

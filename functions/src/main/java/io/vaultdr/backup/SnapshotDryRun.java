@@ -58,7 +58,7 @@ public record SnapshotDryRun(Side side, VaultSettings.Cluster cluster, Supplier<
         login.check(cluster, Login.Intent.SNAPSHOT);
         return switch (finder.find(cluster, FINDING)) {
             case Finding.Active(var node, _) -> node.address() + " leads";
-            // Home may well be silent while DR serves: its region is lost, or it was fenced.
+            // Home may be unreachable while DR serves: its region is lost, or it was fenced.
             case Finding.NoneActive none when none.silent() && side == Side.DR ->
                 throw new Failure.Retryable("reach the nodes of " + cluster.address(), none.toString(),
                         "Check that one runs, and the network from this function to it");

@@ -4,7 +4,7 @@ import io.vaultdr.aws.Adapters;
 import io.vaultdr.model.Side;
 import io.vaultdr.workflow.CloseIncident;
 
-/** {@code close-incident} ends a failover, however it went, and tells people ({@link CloseIncident}). */
+/** {@code close-incident} ends a failover with any outcome, and pages people ({@link CloseIncident}). */
 public final class CloseIncidentHandler extends FunctionHandler {
     public CloseIncidentHandler() {
         Adapters adapters = Adapters.ofEnvironment();

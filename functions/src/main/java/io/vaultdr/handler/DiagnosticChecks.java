@@ -35,8 +35,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The checks by which a function finds out what is wrong with the things that it uses. They run at the same time and
- * change nothing. A failure is the result of its check and doesn't stop the others.
+ * The checks of everything that a function uses. They run at the same time and change nothing. A failure is the result
+ * of its check and doesn't stop the others.
  */
 final class DiagnosticChecks {
     private static final Logger LOG = LoggerFactory.getLogger(DiagnosticChecks.class);
@@ -61,7 +61,7 @@ final class DiagnosticChecks {
         return this;
     }
 
-    /** Adds a check. It is well if {@code seen} returns what it saw, and failed if that throws. */
+    /** Adds a check. It passes if {@code seen} returns what it saw, and fails if that throws. */
     DiagnosticChecks check(String name, String target, Supplier<String> seen) {
         return all(name, target, () -> List.of(Check.of(name, target, seen)));
     }
@@ -106,7 +106,6 @@ final class DiagnosticChecks {
         }
     }
 
-    /** The function's dry run. */
     DiagnosticChecks dryRun(Invocation call, Supplier<?> run) {
         String function = call.context().getFunctionName();
         return all(Check.DRY_RUN, function, () -> {
@@ -124,7 +123,7 @@ final class DiagnosticChecks {
         return text.length() > SHOWN ? text.substring(0, SHOWN) + "…" : text;
     }
 
-    /** The vault's ledger, where it has one. */
+    /** The vault's ledger, if it has one. */
     DiagnosticChecks ledger() {
         return vault.failover().isEmpty() ? this : check(Check.LEDGER, adapters.failover().table(), () -> {
             var state = adapters.ledger().state();
@@ -132,7 +131,6 @@ final class DiagnosticChecks {
         });
     }
 
-    /** Each of {@code buckets}. */
     DiagnosticChecks buckets(List<VaultSettings.Bucket> buckets) {
         buckets.forEach(it -> bucket(adapters.snapshots(it)));
         return this;
@@ -174,7 +172,7 @@ final class DiagnosticChecks {
         })).orElse(this);
     }
 
-    /** The KMS key that opens the snapshots, where it is one. */
+    /** The key that opens the snapshots, if it is a KMS key. */
     DiagnosticChecks key(Optional<ProofSettings.Seal> seal) {
         seal.filter(it -> it.keyId().isEmpty())
                 .map(ProofSettings.Seal::key)
@@ -211,7 +209,6 @@ final class DiagnosticChecks {
         });
     }
 
-    /** The servers of {@code side}. */
     DiagnosticChecks servers(Side side) {
         return servers(side, Optional.empty());
     }
@@ -230,7 +227,7 @@ final class DiagnosticChecks {
                                         new VaultSetup(List.of(), vault.made()).needs(intent)))));
     }
 
-    /** The side that serves; home where the ledger doesn't answer. */
+    /** The side that serves; home if the ledger doesn't answer. */
     Side serving() {
         try {
             return adapters.serving().side();

@@ -10,9 +10,7 @@ import io.vaultdr.runtime.Settings;
 
 import java.util.Optional;
 
-/**
- * {@code freshness-check} publishes every minute how old the newest snapshots are, and what is wrong with them.
- */
+/** {@code freshness-check} publishes every minute how old the newest snapshots are, and what is wrong with them. */
 public final class FreshnessCheckHandler extends FunctionHandler {
     public FreshnessCheckHandler() {
         Adapters adapters = Adapters.ofEnvironment();

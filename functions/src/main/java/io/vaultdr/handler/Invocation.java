@@ -13,7 +13,7 @@ import java.time.Instant;
 
 /** One call of a function. */
 record Invocation(ScheduledEvent event, Context context) {
-    /** Kept back for cleaning up and for the answer. */
+    /** The time that is reserved for cleaning up and for the answer. */
     private static final Duration RESERVE = Duration.ofSeconds(8);
 
     /** What the event asks for. */
@@ -35,7 +35,7 @@ record Invocation(ScheduledEvent event, Context context) {
         return deadline(RESERVE);
     }
 
-    /** The same with {@code reserve} kept back. */
+    /** The same, with another reserve. */
     Deadline deadline(Duration reserve) {
         return Deadline.of(Clock.systemUTC(), context::getRemainingTimeInMillis, reserve);
     }

@@ -43,10 +43,10 @@ final class LambdaFunction<T> {
     /** For the checks that follow a failed dry run. */
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(20);
 
-    /** Kept back for the answer with the checks. */
+    /** The time that is reserved for answering with the checks. */
     private static final Duration RESERVE = Duration.ofSeconds(3);
 
-    /** For writing down how far a step came before Lambda ends it. */
+    /** The time that is reserved for saving a step's progress before Lambda ends it. */
     private static final Duration STEP_RESERVE = Duration.ofSeconds(5);
 
     private final Function<Event, T> input;

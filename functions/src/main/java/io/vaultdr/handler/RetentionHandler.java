@@ -9,8 +9,8 @@ import io.vaultdr.runtime.Settings;
 import java.util.Optional;
 
 /**
- * {@code retention} deletes the snapshots that no rule of the configuration keeps. It runs by a schedule. Where it
- * stopped because new snapshots hold much less than before, a person lets it go on with
+ * {@code retention} deletes the snapshots that no rule of the configuration keeps. It runs by a schedule. It stops if
+ * new snapshots hold much less than before. A person lets it continue with
  * {@code {"accept":{"by":"ada","reason":"the CI mount was retired"}}}.
  */
 public final class RetentionHandler extends FunctionHandler {

@@ -10,8 +10,8 @@ import io.vaultdr.vault.Login.Intent;
 import java.util.Optional;
 
 /**
- * {@code retire-peer} lets new instances of a cluster that the CDK app made join, and removes the peers of those that
- * go ({@link RetirePeer}). It runs every minute, and at once when the group starts or ends an instance.
+ * {@code retire-peer} adds new instances to a cluster that the CDK app made, and removes the peers of those that end
+ * ({@link RetirePeer}). It runs every minute, and at once when the group starts or ends an instance.
  */
 public final class RetirePeerHandler extends FunctionHandler {
     public RetirePeerHandler() {

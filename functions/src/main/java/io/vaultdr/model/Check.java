@@ -32,24 +32,20 @@ public record Check(String name, String target, Result result, String saw, Strin
     /** Everything that the function does, except its last call. */
     public static final String DRY_RUN = "dry run";
 
-    /** How a check ended. */
     public enum Result {
         OK, FAILED,
         /** It wasn't checked: an earlier check failed, or checking would change something. */
         NOT_LOOKED_AT
     }
 
-    /** A check that found no problem. */
     public static Check ok(String name, String target, String saw) {
         return new Check(name, target, Result.OK, saw, "");
     }
 
-    /** A check that found a problem. */
     public static Check failed(String name, String target, String saw, String fix) {
         return new Check(name, target, Result.FAILED, saw, fix);
     }
 
-    /** A check that ended with a failure. */
     public static Check failed(String name, String target, Failure why) {
         return failed(name, target, why.seen(), why.next());
     }

@@ -12,7 +12,6 @@ public final class Secret {
         this.value = value;
     }
 
-    /** Wraps {@code value}. */
     @JsonCreator
     public static Secret of(String value) {
         return new Secret(value);

@@ -32,7 +32,6 @@ public record Slots(Duration length) {
         return at(time) - 1;
     }
 
-    /** When {@code slot} begins. */
     public Instant start(long slot) {
         return Instant.ofEpochMilli(slot * length.toMillis());
     }
@@ -42,12 +41,10 @@ public record Slots(Duration length) {
         return start(slot + 1);
     }
 
-    /** How long {@code count} slots last. */
     public Duration span(int count) {
         return length.multipliedBy(count);
     }
 
-    /** How long the window lasts. */
     public Duration window() {
         return span(WINDOW);
     }

@@ -12,7 +12,6 @@ import java.util.function.Supplier;
 /**
  * When a function has to end.
  *
- * @param clock what time it is
  * @param at when Lambda ends the function, minus the time for cleaning up
  */
 public record Deadline(Clock clock, Instant at) {

@@ -17,7 +17,6 @@ public interface VaultMetrics {
         }
     }
 
-    /** Publishes {@code measures}. */
     void publish(List<Measure> measures);
 
     /**

@@ -21,11 +21,8 @@ import java.util.regex.Pattern;
 /**
  * What a function knows about its vault. The CDK app writes all names here, so no function has to build one.
  *
- * @param vault the vault's name
  * @param edition which server runs on both sides
- * @param stage the vault's stage
  * @param account the AWS account that the function runs in, 12 digits
- * @param home the home cluster
  * @param dr the DR cluster; absent below the stage {@code observe}
  * @param buckets the buckets for snapshots, home's region first; the serving side writes to all of them
  * @param vantages the regions that probe; empty below the stage {@code observe}
@@ -83,7 +80,6 @@ public record VaultSettings(VaultId vault, Edition edition, Stage stage, String 
     /**
      * One cluster.
      *
-     * @param region its AWS region
      * @param address what clients use, scheme and port included
      * @param nodes each node's own API address; not empty
      * @param serverName the name in the servers' certificates, if it isn't the host of the URI
@@ -154,13 +150,11 @@ public record VaultSettings(VaultId vault, Edition edition, Stage stage, String 
         }
     }
 
-    /** An instance tag. */
     public record Tag(String key, String value) {}
 
     /**
      * A bucket.
      *
-     * @param region where it stands
      * @param account its owner, 12 digits; S3 refuses a call if the bucket has another one
      * @param key the ARN of the KMS key that uploads name, because bucket policies may demand it; empty: the bucket's
      * default encryption
@@ -249,7 +243,6 @@ public record VaultSettings(VaultId vault, Edition edition, Stage stage, String 
     @JsonTypeInfo(use = JsonTypeInfo.Id.DEDUCTION)
     @JsonSubTypes({@JsonSubTypes.Type(Flag.InBucket.class), @JsonSubTypes.Type(Flag.InMetric.class)})
     public sealed interface Flag {
-        /** Its region. */
         String region();
 
         /** An object. While it exists, clients go to DR. */

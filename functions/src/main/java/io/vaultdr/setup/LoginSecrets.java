@@ -5,11 +5,8 @@ import io.vaultdr.vault.Login.Intent;
 
 import java.util.Map;
 
-/**
- * The secrets of the logins in one region. All methods throw {@link io.vaultdr.model.Failure} if a call fails.
- */
+/** The secrets of the logins in one region. All methods throw {@link io.vaultdr.model.Failure} if a call fails. */
 public interface LoginSecrets {
-    /** The region. */
     String region();
 
     /** The current version of each login's secret. A login without a secret is missing. */

@@ -66,13 +66,11 @@ public final class AuditDevices {
                 .anyMatch(it -> !state.getOrDefault(it.getKey(), it.getValue()).equals(it.getValue()));
     }
 
-    /**
-     * Why a restored server may not become active on a new machine; empty if it will.
-     */
+    /** Why a restored server may not become active on a new machine; empty if it will. */
     public static Optional<String> warning(Collection<AuditDevice> devices) {
         return blocked(devices, file -> file.startsWith("/tmp"))
                 .map(which -> "a restored server stops unless it can open one of its audit"
-                        + " devices, and each of them wants something of its machine (" + which + "): " + REMEDY);
+                        + " devices, and each of them depends on its machine (" + which + "): " + REMEDY);
     }
 
     /** Why a restored server can't become active in this function; empty if it can. */

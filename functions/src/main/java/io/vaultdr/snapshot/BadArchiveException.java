@@ -1,6 +1,6 @@
 package io.vaultdr.snapshot;
 
-/** Carries what is wrong from where it is found to {@link Archive#check}, and no further. */
+/** Carries a defect of an archive to {@link Archive#check}. Callers of that method never see it. */
 final class BadArchiveException extends Exception {
     private final Archive.Reason reason;
     private final String detail;

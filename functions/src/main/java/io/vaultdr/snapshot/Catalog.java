@@ -9,9 +9,7 @@ import java.util.List;
 public interface Catalog {
     String region();
 
-    /**
-     * The newest {@code limit} snapshots, newest first. Throws if one of their manifests can't be read.
-     */
+    /** The newest {@code limit} snapshots, newest first. Throws if one of their manifests can't be read. */
     List<Manifest> newest(int limit);
 
     /**

@@ -55,9 +55,7 @@ public record Manifest(String id, VaultId vault, Side side, Instant takenAt, Opt
     /** A folder, an id, and what follows an id. */
     private static final Pattern KEY = Pattern.compile("[a-z]+/(?<vault>[a-z0-9-]+)-\\d{8}T\\d{6}Z[-.].*");
 
-    /**
-     * The key of the archive. It contains the nonce, so that two runs with the same id write different objects.
-     */
+    /** The key of the archive. It contains the nonce, so that two runs with the same id write different objects. */
     public static String archiveKey(String id, String nonce) {
         return "archives/" + id + "-" + nonce + ".snap";
     }

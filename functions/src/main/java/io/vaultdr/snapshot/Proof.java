@@ -66,9 +66,7 @@ public record Proof(String id, VaultId vault, Verdict verdict, Optional<Reason> 
         CANARY_OLD(Verdict.REFUTED), CLUSTER_ID_DIFFERS(Verdict.REFUTED),
         /** The restored server's Raft index is below the manifest's. */
         INDEX_TOO_LOW(Verdict.REFUTED),
-        /**
-         * The restored server knows neither the login that the manifest names nor the current one.
-         */
+        /** The restored server knows neither the login that the manifest names nor the current one. */
         LOGIN_REFUSED(Verdict.UNDECIDED),
         /** None of its audit devices works in this function, and the server doesn't start without one. */
         AUDIT_PATH(Verdict.NOT_PROVABLE_HERE), LICENCE_MISSING(Verdict.UNDECIDED), PLUGIN_MISSING(Verdict.UNDECIDED),
@@ -89,7 +87,6 @@ public record Proof(String id, VaultId vault, Verdict verdict, Optional<Reason> 
             this.verdict = verdict;
         }
 
-        /** The verdict for this reason. */
         public Verdict verdict() {
             return verdict;
         }
@@ -112,7 +109,7 @@ public record Proof(String id, VaultId vault, Verdict verdict, Optional<Reason> 
     public enum WayIn {
         /** The recovery keys, and the login {@code break-glass} that is in the snapshot. */
         LOGIN,
-        /** The recovery keys alone, as older servers let them. */
+        /** Only the recovery keys. Older servers allow that. */
         RECOVERY_KEYS,
         /** It isn't possible. Only people whose own login is in the snapshot can administer the restored cluster. */
         NONE

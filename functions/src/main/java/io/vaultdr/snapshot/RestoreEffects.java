@@ -31,7 +31,7 @@ public record RestoreEffects(Map<Effect, List<Mount>> mounts, boolean complete) 
                     "Leases that were renewed since %s may end within seconds, and their users are deleted in"
                             + " the live databases: %s.";
                 case TOKENS -> "Tokens that were renewed since %s may end too, each with the leases that it made: %s.";
-                case DATABASES -> "Databases whose root password the server changed since %s let it in no more: %s.";
+                case DATABASES -> "Databases whose root password the server changed since %s refuse its login: %s.";
                 case STATIC_ROLES -> "Static database roles: what was changed since %s is forgotten, and each password"
                         + " that is due by then is changed again within seconds: %s.";
                 case TRANSIT -> "Versions of Transit keys made since %s are gone, and nothing that they encrypted can"
@@ -74,7 +74,7 @@ public record RestoreEffects(Map<Effect, List<Mount>> mounts, boolean complete) 
             new TreeMap<>(effects.mounts())
                     .forEach((effect, mounts) -> sentences.add(effect.sentence().formatted(since, names(mounts))));
             if (!effects.complete()) {
-                sentences.add("More leases, passwords and keys may be concerned: the proof couldn't count everywhere.");
+                sentences.add("More leases, passwords and keys may be affected: the proof couldn't count everywhere.");
             }
         }, () -> sentences
                 .add("Leases that were renewed since " + since + " may end within seconds, and their users are"
@@ -94,7 +94,7 @@ public record RestoreEffects(Map<Effect, List<Mount>> mounts, boolean complete) 
                 ? Optional.empty()
                 : Optional
                         .of("Namespaces with a seal of their own are shut after a restore: their tenants get 503 while"
-                                + " health says 200. Who holds their key shares opens them: "
+                                + " health says 200. The holders of their key shares unseal them: "
                                 + namespaces.stream().map(RestoreEffects::unseal).collect(Collectors.joining("; "))
                                 + ".");
     }

@@ -8,7 +8,6 @@ public interface TrafficFlag {
     /** Its region and name, for people. */
     String place();
 
-    /** Whether it is raised. */
     boolean raised();
 
     /** Raises it. A repetition changes nothing. */

@@ -5,7 +5,6 @@ import io.vaultdr.runtime.Deadline;
 
 /** The two weighted DNS records of the name that clients use. */
 public interface WeightedRecords {
-    /** The current weights. */
     Weights read();
 
     /**

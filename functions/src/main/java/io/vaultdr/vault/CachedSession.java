@@ -24,20 +24,20 @@ import java.util.function.Function;
 public final class CachedSession {
     private static final Logger LOG = LoggerFactory.getLogger(CachedSession.class);
 
-    /** Longer than any use of it takes. */
+    /** Longer than any use of a token. */
     private static final Duration LEAST = Duration.ofMinutes(2);
 
     private final Function<VaultClient, Login.Session> login;
     private final Duration least;
     private Login.@Nullable Session kept;
 
-    /** Logs in by {@code login} where no token is kept. */
+    /** Uses {@code login} when it has no token. */
     public CachedSession(Function<VaultClient, Login.Session> login) {
         this(login, LEAST);
     }
 
     /**
-     * @param least what is left of a token's life at its use
+     * @param least how long a token must still live when it is used
      */
     CachedSession(Function<VaultClient, Login.Session> login, Duration least) {
         this.login = login;
@@ -45,11 +45,11 @@ public final class CachedSession {
     }
 
     /**
-     * A session at {@code node}, any of the cluster's, that lives long enough for one use. Closing it would revoke its
-     * token: leave it open.
+     * A session at any node of the cluster. It lives long enough for one use. Leave it open: closing it would revoke
+     * its token.
      *
-     * @throws Failure as {@link Login#to(io.vaultdr.runtime.VaultSettings.Cluster, VaultClient, Login.Intent)}, or
-     * where the node doesn't answer
+     * @throws Failure as {@link Login#to(io.vaultdr.runtime.VaultSettings.Cluster, VaultClient, Login.Intent)}, or if
+     * the node doesn't answer
      */
     public synchronized Login.Session at(VaultClient node) {
         if (kept != null) {
@@ -84,7 +84,7 @@ public final class CachedSession {
         return false;
     }
 
-    /** What is left of its life after a try to renew it. */
+    /** Tries to renew the token. Returns its remaining time to live. */
     private static Duration renewed(Login.Session known, Duration left) {
         try {
             JsonNode answer = known.node().write(known.token(), "auth/token/renew-self", Map.of());

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Which servers a cluster's client trusts.
  *
- * @param caPem certificates of the authorities, and of no others; empty: the runtime's own
+ * @param caPem the certificates of the only authorities that are trusted; empty: those that Java trusts
  * @param serverName the DNS name that the certificate has to hold, whatever host the node's address names; empty: that
  * host
  */
@@ -62,7 +62,7 @@ record ClusterTrust(Optional<String> caPem, Optional<String> serverName) {
         }
     }
 
-    /** Parameters that name the server in the handshake (SNI); the host's name without a name. */
+    /** Parameters that send the server name in the handshake (SNI). Without one, the host's name is sent. */
     SSLParameters parameters() {
         SSLParameters parameters = new SSLParameters();
         serverName.ifPresent(name -> parameters.setServerNames(List.of(indicated(name))));

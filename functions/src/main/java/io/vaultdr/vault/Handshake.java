@@ -42,9 +42,9 @@ record Handshake(Optional<Shown> shown, Optional<SSLException> refused) {
     /**
      * Makes a handshake with the same trust and server name as our clients.
      *
-     * @param host whose name the certificate has to hold where {@code trust} names none
+     * @param host the name that the certificate must hold if {@code trust} has no server name
      * @param limit for the connection, and for each of the server's answers
-     * @throws IOException where no connection comes about, or the server hangs up or says nothing
+     * @throws IOException if the connection fails, or the server closes it or doesn't answer
      */
     static Handshake with(InetAddress address, String host, int port, ClusterTrust trust, Duration limit)
             throws IOException {
@@ -75,8 +75,8 @@ record Handshake(Optional<Shown> shown, Optional<SSLException> refused) {
     }
 
     /**
-     * Asks a server that hung up whether that is why. With TLS 1.3 it says so after the handshake, and a client that is
-     * already writing its request may only see a broken pipe. This one writes nothing.
+     * Checks whether a server that closed the connection demands a client certificate. With TLS 1.3 it says so after
+     * the handshake, and a client that is already writing may only see a broken pipe. So this check only reads.
      */
     static boolean demandsCertificate(URI server, HttpClient like) {
         if (!"https".equals(server.getScheme())) {

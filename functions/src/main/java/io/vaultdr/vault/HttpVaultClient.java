@@ -84,8 +84,8 @@ record HttpVaultClient(URI address, HttpClient http, StreamedResponses longAnswe
     /**
      * What a status of {@code sys/health} means.
      *
-     * @param serves whether the body agrees that the node is initialised and unsealed; a 200 that doesn't comes from
-     * something in between and means nothing
+     * @param serves whether the body agrees that the node is initialised and unsealed; if it doesn't, a 200 comes from
+     * a proxy and means nothing
      */
     static NodeStatus meaning(int status, boolean serves) {
         return switch (status) {
@@ -228,7 +228,7 @@ record HttpVaultClient(URI address, HttpClient http, StreamedResponses longAnswe
             return Optional.empty();
         }
         JsonNode body = json(call, response);
-        // A version that was deleted is answered with 404 and what is left of it.
+        // For a deleted version the server answers 404, with its metadata.
         if (response.statusCode() != 404 && response.statusCode() != 200) {
             throw refused(call, response.statusCode());
         }
@@ -331,7 +331,7 @@ record HttpVaultClient(URI address, HttpClient http, StreamedResponses longAnswe
     public Optional<JsonNode> newestKv(Secret token, String mount, String path) {
         Call call = Call.read(mount + "/data/" + path, token);
         HttpResponse<byte[]> response = send(call);
-        // What was deleted is answered with 404 and what is left of it.
+        // For a deleted secret the server answers 404, with its metadata.
         if (response.statusCode() == 404) {
             return Optional.of(json(call, response).path("data")).filter(JsonNode::isObject);
         }
@@ -458,7 +458,7 @@ record HttpVaultClient(URI address, HttpClient http, StreamedResponses longAnswe
             return answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             if (!answer.cancel(true) && answer.state() == Future.State.SUCCESS) {
-                // It came in this very moment; its body would otherwise stay open.
+                // The answer arrived just now. Without this, its body would stay open.
                 return answer.resultNow();
             }
             throw lost(call, "no whole answer within " + limit);
@@ -524,7 +524,7 @@ record HttpVaultClient(URI address, HttpClient http, StreamedResponses longAnswe
             return new Failure.Terminal(tried(call), "the listener demands a client certificate",
                     "vault-dr has none: give it a listener without tls_require_and_verify_client_cert", cause);
         }
-        // No server took the request: what TLS throws later comes inside another IOException.
+        // The request wasn't sent. Later TLS errors are wrapped in another IOException.
         if (cause instanceof SSLException) {
             return new Failure.Retryable(tried(call), "no TLS connection",
                     "Check that the node speaks TLS on this port", cause);
@@ -556,10 +556,10 @@ record HttpVaultClient(URI address, HttpClient http, StreamedResponses longAnswe
                         : lost(call, seen);
             };
             case 400 -> new Failure.Terminal(tried(call), seen, switch (call.effect()) {
-                case RESTORES -> "The archive wants another seal key, or it is damaged:"
+                case RESTORES -> "The archive needs another seal key, or it is damaged:"
                         + " compare the manifest's seal with the server's";
                 case HARMLESS -> "The login isn't known there: run ./vault-dr setup and apply what it prints";
-                case NONE, CHANGES -> "The server doesn't take this call: check its edition, version and state";
+                case NONE, CHANGES -> "The server doesn't accept this call: check its edition, version and state";
             });
             default -> new Failure.Terminal(tried(call), seen,
                     "Check that this is a node's own API address, and its edition and version");
@@ -601,7 +601,7 @@ record HttpVaultClient(URI address, HttpClient http, StreamedResponses longAnswe
         try {
             return new URI(text);
         } catch (URISyntaxException e) {
-            throw new Failure.Terminal(tried(call), "it names an address that isn't one",
+            throw new Failure.Terminal(tried(call), "it names an invalid address",
                     "Set api_addr on every node to its own API address");
         }
     }

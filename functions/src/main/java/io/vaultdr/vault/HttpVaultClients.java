@@ -12,9 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 
-/**
- * Clients over HTTP. Connections are shared by all clients of clusters with the same CA and server name.
- */
+/** Clients over HTTP. Connections are shared by all clients of clusters with the same CA and server name. */
 public final class HttpVaultClients implements VaultClients {
     private final Function<VaultSettings.Cluster, Optional<String>> caPem;
     private final Limits limits;
@@ -44,7 +42,7 @@ public final class HttpVaultClients implements VaultClients {
     }
 
     /**
-     * Clients for the two clusters of a vault.
+     * Clients for the clusters of a vault, with the default limits.
      *
      * @param caPem a side's CA as PEM; empty: the runtime's own authorities
      */
@@ -77,7 +75,7 @@ public final class HttpVaultClients implements VaultClients {
 
     private Connections connect(ClusterTrust trust) {
         HttpClient http = HttpClient.newBuilder()
-                // One call at a time per connection; nothing here gains from frames.
+                // Each connection makes one call at a time, so HTTP/2 has no advantage.
                 .version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NEVER)
                 .connectTimeout(limits.connect())

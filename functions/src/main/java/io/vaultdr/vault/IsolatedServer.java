@@ -61,12 +61,11 @@ public final class IsolatedServer implements AutoCloseable {
     /**
      * What a server is made of.
      *
-     * @param directory for everything that it writes; its own, made and wiped
-     * @param binary the server's program
-     * @param seal its block's type and options
-     * @param plugin the seal's plugin, where the server has it not built in
+     * @param directory the directory for all its files; it is created and deleted
+     * @param seal the type of its seal
+     * @param plugin the seal's plugin, if the seal isn't built in
      * @param licence of Vault Enterprise
-     * @param environment all that the process gets beside the few variables it can't do without
+     * @param environment the process's variables, besides {@code HOME}, {@code TMPDIR} and {@code GOMEMLIMIT}
      * @param memoryBytes the anonymous memory at which it is ended
      * @param scratchBytes the size of its files at which it is ended
      */
@@ -82,7 +81,7 @@ public final class IsolatedServer implements AutoCloseable {
         AUDIT_PATH, LICENCE, PLUGIN, SEAL_KEY_WRONG, SEAL_KEY_DISABLED, SEAL_KEY_PENDING_DELETION, SEAL_KEY_UNREACHABLE,
         MEMORY, SCRATCH;
 
-        /** What a line that the server wrote says, as far as it is known. */
+        /** The known error in a line of the server's log, if there is one. */
         static Optional<Trouble> in(String line) {
             return Stream.of(values()).filter(it -> it.known(line)).findFirst();
         }
@@ -121,7 +120,7 @@ public final class IsolatedServer implements AutoCloseable {
     /**
      * Starts a blank server. It may not answer yet.
      *
-     * @throws UncheckedIOException where its files can't be written or the program not be run
+     * @throws UncheckedIOException if its files can't be written, or the program can't be run
      */
     public static IsolatedServer start(Spec spec) {
         wipe(spec.directory(), spec.binary());
@@ -141,7 +140,7 @@ public final class IsolatedServer implements AutoCloseable {
             builder.environment().putAll(spec.environment());
             builder.environment().put("HOME", root.toString());
             builder.environment().put("TMPDIR", root.resolve("tmp").toString());
-            // Far from the limit Go's collector is left alone: it would cost half the time again.
+            // Go's collector works harder only near the limit. Otherwise a restore would take 50% longer.
             builder.environment().put("GOMEMLIMIT", Long.toString(spec.memoryBytes() / 10 * 9));
             Process process = builder.start();
             process.getOutputStream().close();
@@ -167,7 +166,7 @@ public final class IsolatedServer implements AutoCloseable {
         all.put("cluster_addr", "https://127.0.0.1:" + clusterPort);
         all.put("disable_mlock", true);
         all.put("log_level", "warn");
-        // All programs lie in one place.
+        // All programs are in one directory.
         all.put("plugin_directory", spec.binary().toAbsolutePath().resolveSibling("").toString());
         if (spec.plugin().isPresent()) {
             Plugin plugin = spec.plugin().get();
@@ -182,7 +181,7 @@ public final class IsolatedServer implements AutoCloseable {
         return all;
     }
 
-    /** Writes a file that nobody else may read, not even for a moment. */
+    /** Writes a file that only its owner can read, from the moment it is created. */
     public static void secretly(Path file, String content) throws IOException {
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(file, content, StandardOpenOption.WRITE);
@@ -203,19 +202,19 @@ public final class IsolatedServer implements AutoCloseable {
     }
 
     /**
-     * Why it can't go on, as far as it is known: what it was ended for, otherwise what it said last. A line alone may
-     * be harmless, so ask once something else is wrong.
+     * Why the server failed, if that is known: the limit that it exceeded, or else the last known error in its log.
+     * Such an error may be harmless, so ask only after something else has failed.
      */
     public Optional<Trouble> trouble() {
         return ended.or(() -> said);
     }
 
-    /** The most anonymous memory it had, its plugin's included; 0 where the system doesn't tell. */
+    /** The peak anonymous memory of the server and its plugins; 0 if the system doesn't report it. */
     public long peakMemoryBytes() {
         return peakMemory;
     }
 
-    /** The most that its files took. */
+    /** The peak size of its files. */
     public long peakScratchBytes() {
         return peakScratch;
     }
@@ -230,10 +229,10 @@ public final class IsolatedServer implements AutoCloseable {
     }
 
     /**
-     * Ends the server that {@code binary} runs on {@code directory}, with its plugins, and deletes the directory.
-     * Harmless where there is nothing.
+     * Ends the server that {@code binary} runs on {@code directory}, with its plugins, and deletes the directory. Does
+     * nothing if neither exists.
      *
-     * @throws UncheckedIOException where a file can't be deleted
+     * @throws UncheckedIOException if a file can't be deleted
      */
     public static void wipe(Path directory, Path binary) {
         String program = binary.toAbsolutePath().toString();
@@ -248,7 +247,7 @@ public final class IsolatedServer implements AutoCloseable {
         Directories.delete(directory);
     }
 
-    /** Of a stopped process too; empty once it is gone. */
+    /** Works for a stopped process too. Empty if the process is gone. */
     private static String commandLine(ProcessHandle process) {
         try {
             return Files.readString(Path.of("/proc", Long.toString(process.pid()), "cmdline"), StandardCharsets.UTF_8);
@@ -286,7 +285,7 @@ public final class IsolatedServer implements AutoCloseable {
                 Trouble.in(line).ifPresent(it -> said = Optional.of(it));
             }
         } catch (IOException e) {
-            // The pipe closes with the process; what it wanted to say is lost with it.
+            // The pipe closes when the process ends, and unread lines are lost.
             if (process.isAlive()) {
                 LOG.warn("The isolated server's output can't be read");
             }

@@ -83,7 +83,7 @@ public record LeaderFinder(VaultClients clients) {
      * @param version the server's version, if it says so
      */
     public record Answer(URI node, Optional<NodeStatus> status, Optional<Failure> why, Optional<String> version) {
-        /** That of a node whose version nobody asks for. */
+        /** An answer without a version. */
         public Answer(URI node, Optional<NodeStatus> status, Optional<Failure> why) {
             this(node, status, why, Optional.empty());
         }
@@ -191,8 +191,8 @@ public record LeaderFinder(VaultClients clients) {
     }
 
     /**
-     * Asks a node, and where it is a standby that names the address it was asked by, others behind that address: it is
-     * a load balancer's, which its nodes announce as theirs (api_addr).
+     * Asks a node. If a standby names this same address as the leader's, the address belongs to a load balancer that
+     * all nodes announce (api_addr). Then new connections are tried, to reach other nodes.
      */
     private Asked ask(VaultSettings.Cluster cluster, URI address, long end) {
         Asked asked = ask(clients.at(cluster, address));
@@ -239,12 +239,12 @@ public record LeaderFinder(VaultClients clients) {
         };
     }
 
-    /** The leader that a node names, unless it is to be reached with less protection. */
+    /** The leader that a node names. Empty if its address has another scheme, which may lack TLS. */
     private static Optional<URI> leaderOf(VaultClient node) {
         try {
             return node.leader().address().filter(it -> node.address().getScheme().equals(it.getScheme()));
         } catch (Failure e) {
-            // It has said what it is, which is enough.
+            // The node has reported its status, which is enough.
             return Optional.empty();
         }
     }

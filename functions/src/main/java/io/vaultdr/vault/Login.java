@@ -39,7 +39,7 @@ import java.util.function.Supplier;
  * each intent, and the login goes back to it.
  */
 public final class Login {
-    /** Where the AppRole auth method of these logins is mounted: one of their own, whose settings are ours. */
+    /** The mount of the AppRole auth method. Only vault-dr uses it, so it can choose the settings. */
     public static final String MOUNT = "vault-dr";
 
     /** What a person does about a login or a policy that is missing or old. */
@@ -78,7 +78,7 @@ public final class Login {
         /**
          * The logins of a vault's clusters. A restore copies them from home to DR, so both sides have the same.
          *
-         * @param made whether the CDK app made one of both; nobody tends to one that was brought
+         * @param made whether the CDK app made one of them; vault-dr doesn't manage the nodes of other clusters
          */
         public static Set<Intent> of(boolean made) {
             Set<Intent> all = EnumSet.allOf(Intent.class);
@@ -99,7 +99,7 @@ public final class Login {
             };
         }
 
-        /** As secrets, roles and policies are named. */
+        /** Its name in secrets, roles and policies. */
         @Override
         public String toString() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -121,7 +121,7 @@ public final class Login {
         return new Login(client, Optional.empty());
     }
 
-    /** The same, and as {@code identity} where a cluster takes it. */
+    /** The same, but it logs in as {@code identity} if a cluster has the AWS auth method. */
     public static Login by(SecretsManagerClient client, SignedIdentity identity) {
         return new Login(client, Optional.of(identity));
     }
@@ -129,7 +129,7 @@ public final class Login {
     /**
      * A token that is revoked when it is closed.
      *
-     * @param version of the secret that was used, in Secrets Manager; empty: none was
+     * @param version the version of the secret in Secrets Manager; empty after a login by AWS
      */
     public record Session(VaultClient node, Secret token, Optional<String> version) implements AutoCloseable {
         /** Revokes the token. If that fails, logs a warning: the token expires by itself. */
@@ -144,7 +144,7 @@ public final class Login {
     }
 
     /**
-     * Logs in to {@code node}, which serves: by AWS where the cluster has it, otherwise with the current version of its
+     * Logs in to a serving node. Uses AWS if the cluster has that login, and otherwise the current version of the
      * secret.
      *
      * @throws Failure as {@link #to(String, VaultClient, Intent, Optional)}
@@ -159,18 +159,17 @@ public final class Login {
     }
 
     private SignedIdentity identity() {
-        return identity.orElseThrow(() -> new Failure.Terminal("log in by AWS", "this runs as no function of ours",
+        return identity.orElseThrow(() -> new Failure.Terminal("log in by AWS", "this isn't a function of vault-dr",
                 "Let the function do it: ./vault-dr invoke"));
     }
 
     /**
-     * Logs in to {@code node}: with {@code version} of the secret where it still exists and the node knows it,
-     * otherwise with the current one.
+     * Logs in with {@code version} of the secret. If that is gone or the node doesn't know it, uses the current one.
      *
      * @param login the prefix of the secrets' names
-     * @param version as the manifest of what was restored on the node says
-     * @throws Failure.Terminal where the secret is missing or isn't what setup wrote, or the node doesn't know it
-     * @throws Failure.Retryable where Secrets Manager or the node doesn't answer
+     * @param version from the manifest of the snapshot that was restored on the node
+     * @throws Failure.Terminal if the secret is missing or isn't what setup wrote, or the node doesn't know it
+     * @throws Failure.Retryable if Secrets Manager or the node doesn't answer
      */
     public Session to(String login, VaultClient node, Intent intent, Optional<String> version) {
         String name = login + "/" + intent;
@@ -194,10 +193,10 @@ public final class Login {
     }
 
     /**
-     * Reads the current secret, or signs where the login is by AWS, and logs in nowhere, as a dry run does where no
-     * node can be logged in to.
+     * Prepares a login without sending it: reads the current secret, or signs the request for AWS. A dry run does this
+     * if no node can accept a login.
      *
-     * @throws Failure.Terminal where the secret is missing or isn't what setup wrote
+     * @throws Failure.Terminal if the secret is missing or isn't what setup wrote
      */
     public void check(VaultSettings.Cluster cluster, Intent intent) {
         if (cluster.awsLogin().isPresent() && !intent.restored()) {
@@ -238,8 +237,8 @@ public final class Login {
     }
 
     /**
-     * The current version of each intent's secret, by the intent's name; none of an intent that has no secret. Reads no
-     * secret's value.
+     * The current version of each intent's secret, by the intent's name. Intents without a secret are missing. No value
+     * is read.
      *
      * @param login the prefix of the secrets' names
      * @param intents the logins that are looked for

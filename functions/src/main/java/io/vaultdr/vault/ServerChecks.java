@@ -48,11 +48,11 @@ import java.util.stream.Stream;
 public record ServerChecks(VaultSettings.Edition edition, HttpVaultClients clients, Login login, Clock clock,
         Limits limits) {
     /**
-     * How long a stage may take.
+     * How long each step may take.
      *
      * @param name for looking a name up
      * @param connect for each connection, and for each answer in a handshake
-     * @param soon a certificate that ends sooner is reported
+     * @param soon a certificate that expires within this time is reported
      */
     public record Limits(Duration name, Duration connect, Duration soon) {
         /** Five seconds, two seconds, two weeks. */
@@ -64,25 +64,23 @@ public record ServerChecks(VaultSettings.Edition edition, HttpVaultClients clien
     public enum Expected {
         /** One node is active, the others are standbys. */
         SERVING,
-        /**
-         * At least one runs and none is initialised, so that a promotion can restore into it.
-         */
+        /** At least one runs and none is initialised, so that a promotion can restore into it. */
         BLANK,
         /** Any state: no function needs them now. */
         ANYTHING
     }
 
     /**
-     * Who is to be logged in, and what for.
+     * The login that is checked.
      *
-     * @param needs the capabilities that the policy is to give, by path
+     * @param needs the capabilities that its policy must give, by path
      */
     public record Access(Login.Intent intent, Map<String, Set<String>> needs) {}
 
     /**
-     * Looks at all of {@code cluster}'s nodes at once, and then logs in to the one that leads.
+     * Checks all nodes of {@code cluster} at once, and then logs in to the leader.
      *
-     * @param access empty where the function doesn't log in
+     * @param access empty if the function doesn't log in
      */
     public List<Check> look(VaultSettings.Cluster cluster, Expected expected, Optional<Access> access) {
         List<List<Check>> nodes = Parallel.each(cluster.nodes(), node -> node(cluster, node, expected));
@@ -99,7 +97,7 @@ public record ServerChecks(VaultSettings.Edition edition, HttpVaultClients clien
         return node.stream().noneMatch(check -> check.result() == Check.Result.FAILED);
     }
 
-    /** A standby is one node; the others' addresses are of those that a promotion starts. */
+    /** A standby has one node. The other addresses belong to nodes that a promotion starts. */
     private static Check unneeded(Check check) {
         return check.name().equals(Check.HEALTH) ? check : check.lenient("one blank node is enough until a promotion");
     }
@@ -113,7 +111,7 @@ public record ServerChecks(VaultSettings.Edition edition, HttpVaultClients clien
         then(checks, Check.TLS, target, () -> shakeHands(cluster, addresses, node, target));
         then(checks, Check.HEALTH, target, () -> health(cluster, node, target, expected));
         return expected == Expected.ANYTHING
-                ? checks.stream().map(it -> it.lenient("it needn't be there now")).toList()
+                ? checks.stream().map(it -> it.lenient("it isn't needed now")).toList()
                 : checks;
     }
 
@@ -149,7 +147,7 @@ public record ServerChecks(VaultSettings.Edition edition, HttpVaultClients clien
         }
     }
 
-    /** Every address that the name has: one that doesn't answer is met by every so many calls. */
+    /** Connects to every address of the name, because one that doesn't answer fails some of the calls. */
     private Check connect(List<InetAddress> addresses, URI node, String target) {
         List<String> open = new ArrayList<>();
         Map<String, String> failed = new TreeMap<>();
@@ -176,10 +174,10 @@ public record ServerChecks(VaultSettings.Edition edition, HttpVaultClients clien
         return Check.failed(Check.TCP, target,
                 failed + (open.isEmpty() ? "" : ", though open at " + String.join(", ", open)),
                 refused
-                        ? "The host answers and nothing listens there: start the server, and"
+                        ? "The host answers, but nothing listens on the port: start the server, and"
                                 + " compare its listener's port with the address"
-                        : "Something drops it: let the servers' security group and network ACLs take port " + port(node)
-                                + " from this function's subnets, and look for a route there and"
+                        : "The packets are dropped: let the servers' security group and network ACLs allow port "
+                                + port(node) + " from this function's subnets, and look for a route there and"
                                 + " back ('config check' names the paths)");
     }
 
@@ -199,8 +197,8 @@ public record ServerChecks(VaultSettings.Edition edition, HttpVaultClients clien
                     e instanceof SocketTimeoutException ? "it takes the connection and says nothing"
                             : e instanceof EOFException ? "it takes the connection and hangs up"
                             : "it hung up in the handshake (" + e.getClass().getSimpleName() + ")",
-                    "Look whether a load balancer stands there without a healthy server behind it,"
-                            + " and at the server's log");
+                    "Check whether it is a load balancer without a healthy server behind it,"
+                            + " and read the server's log");
         }
     }
 
@@ -218,7 +216,7 @@ public record ServerChecks(VaultSettings.Edition edition, HttpVaultClients clien
         if (handshake.refused().isEmpty()) {
             return new Check(Check.TLS, target, Check.Result.OK, saw + ", " + days + " days left",
                     shown.until().isBefore(now.plus(limits.soon()))
-                            ? "Renew the certificate: it ends " + shown.until()
+                            ? "Renew the certificate: it expires " + shown.until()
                             : "");
         }
         if (shown.until().isBefore(now) || caused(handshake, CertificateExpiredException.class)) {
@@ -240,7 +238,7 @@ public record ServerChecks(VaultSettings.Edition edition, HttpVaultClients clien
                         "Issue one that holds that name, or set serverName to a name that it holds");
     }
 
-    /** Whether no chain to an authority was found; a name that isn't held is something else. */
+    /** Whether no chain to an authority was found; a wrong name doesn't count. */
     private static boolean untrusted(Handshake handshake) {
         return caused(handshake, CertPathValidatorException.class) || caused(handshake, CertPathBuilderException.class)
                 || !caused(handshake, CertificateException.class);
@@ -263,7 +261,7 @@ public record ServerChecks(VaultSettings.Edition edition, HttpVaultClients clien
         }
     }
 
-    /** What a node's health means where {@code expected} is expected. */
+    /** Compares a node's health with the expected state. */
     static Check judge(Health health, String target, Expected expected) {
         String saw = health.status() + " " + health.meaning() + health.version().map(v -> ", version " + v).orElse("");
         String fix = expected == Expected.ANYTHING ? "" : switch (health.meaning()) {
@@ -271,16 +269,16 @@ public record ServerChecks(VaultSettings.Edition edition, HttpVaultClients clien
                     PERFORMANCE_STANDBY ->
                 expected == Expected.SERVING
                         ? ""
-                        : "This side has to be blank to be promoted: if nothing on it is wanted, wipe it";
+                        : "This side has to be blank to be promoted: if you need nothing on it, wipe it";
             case NOT_INITIALISED -> expected == Expected.BLANK
                     ? ""
-                    : "Nothing is on this node, though its side serves: look whether it finds the others (retry_join)";
+                    : "This node is blank, though its side serves: check whether it finds the others (retry_join)";
             case SEALED ->
-                "Unseal it, or look why it can't reach its seal's key: docs/runbooks/cluster-unreachable.md#all-sealed";
-            case UNHEALTHY_STANDBY -> "It can't reach the node that leads: look at the cluster port between them";
-            case REMOVED -> "It was removed from its cluster: wipe its data and let it join anew";
-            case DR_SECONDARY -> "It is a DR secondary, which none of this project's strategies wants";
-            case UNKNOWN -> "That is no node's health: look what stands in between";
+                "Unseal it, or find out why it can't reach its seal's key: docs/runbooks/cluster-unreachable.md#all-sealed";
+            case UNHEALTHY_STANDBY -> "It can't reach the leader: check the cluster port between them";
+            case REMOVED -> "It was removed from its cluster: wipe its data and let it join again";
+            case DR_SECONDARY -> "It is a DR secondary, which no strategy of vault-dr uses";
+            case UNKNOWN -> "A node doesn't answer like that: check for a proxy in between";
         };
         return fix.isEmpty() ? Check.ok(Check.HEALTH, target, saw) : Check.failed(Check.HEALTH, target, saw, fix);
     }
@@ -290,7 +288,7 @@ public record ServerChecks(VaultSettings.Edition edition, HttpVaultClients clien
         if (expected != Expected.SERVING) {
             Check secret = Check.of(Check.LOGIN, target, () -> {
                 login.check(cluster, access.intent());
-                return "the secret is there; the servers know no login now";
+                return "the secret is there; these servers can't accept a login now";
             });
             return List.of(secret, Check.notLookedAt(Check.POLICY, target, "this side doesn't serve"));
         }
@@ -322,7 +320,7 @@ public record ServerChecks(VaultSettings.Edition edition, HttpVaultClients clien
             answer = session.node()
                     .write(session.token(), "sys/capabilities-self", Map.of("paths", List.copyOf(needs.keySet())));
         } catch (Failure e) {
-            // Only a policy that is older than this check lacks it, and no function needs it.
+            // Only an old policy forbids this call, and no function needs it.
             return new Check(Check.POLICY, target, Check.Result.NOT_LOOKED_AT, e.seen(), Login.RUN_SETUP);
         }
         Map<String, Set<String>> lacks = new TreeMap<>();

@@ -22,15 +22,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Says who a function is by a signed request of {@code sts:GetCallerIdentity}, which the server sends to STS in its
- * place. The request is signed for the region's own endpoint, since the global one is in us-east-1; no permission is
- * needed for it. Nothing is sent from here.
+ * Proves a function's identity with a signed {@code sts:GetCallerIdentity} request. The function only signs it, which
+ * needs no permission. The server sends it to STS. It is signed for the region's own endpoint, because the global one
+ * is in us-east-1.
  *
  * <p>
- * Who has the signed request can log in with it for fifteen minutes, so it is a {@link Secret}.
+ * Anybody with the signed request can log in with it for fifteen minutes, so it is a {@link Secret}.
  *
- * @param region whose endpoint of STS is asked
- * @param clock what time is signed; STS refuses one that is more than five minutes off
+ * @param region the region of the STS endpoint
+ * @param clock gives the time of the signature; STS refuses a time that is more than five minutes off
  * @see <a href="https://developer.hashicorp.com/vault/api-docs/auth/aws#login">Login of the AWS auth method</a>
  */
 public record SignedIdentity(String region, AwsCredentialsProvider credentials, Clock clock) {
@@ -41,7 +41,7 @@ public record SignedIdentity(String region, AwsCredentialsProvider credentials, 
      * The body of a login, as JSON.
      *
      * @param role of the auth method
-     * @throws Failure.Terminal where there are no credentials to sign with
+     * @throws Failure.Terminal if there are no credentials to sign with
      */
     Secret login(AwsLogin login, String role) {
         Map<String, String> body = new TreeMap<>();

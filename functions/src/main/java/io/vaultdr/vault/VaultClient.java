@@ -75,11 +75,11 @@ public interface VaultClient {
     void restore(Secret token, Path archive, Duration limit);
 
     /**
-     * {@code POST sys/storage/raft/snapshot}, without force, of an archive that is read while it is sent. A read that
-     * throws breaks the request off, and nothing is restored.
+     * {@code POST sys/storage/raft/snapshot}, without force, from a stream. If a read throws, the request is aborted
+     * and nothing is restored.
      *
      * @param bytes the archive's length
-     * @throws io.vaultdr.model.Failure.OutcomeUnknown where no answer came
+     * @throws io.vaultdr.model.Failure.OutcomeUnknown if no answer came
      */
     RestoreAnswer restore(Secret token, InputStream archive, long bytes, Duration limit);
 
@@ -110,17 +110,17 @@ public interface VaultClient {
     Optional<KvVersion> readKv(Secret token, String mount, String path);
 
     /**
-     * {@code GET <mount>/data/<path>} of a KV version 2 engine, untouched: {@code data} (none where the newest version
-     * was deleted) and {@code metadata}; empty where there is nothing. Holds secrets.
+     * {@code GET <mount>/data/<path>} of a KV version 2 engine, unchanged. It has {@code metadata}, and {@code data}
+     * unless the newest version was deleted. Empty if the path doesn't exist. Holds secrets.
      */
     Optional<JsonNode> newestKv(Secret token, String mount, String path);
 
     /**
-     * {@code POST <mount>/data/<path>} unless somebody wrote since.
+     * {@code POST <mount>/data/<path>} with check-and-set.
      *
      * @param current the version that is replaced; 0: there must be none
      * @return the new version's number
-     * @throws io.vaultdr.model.Failure.Terminal where the newest version is another
+     * @throws io.vaultdr.model.Failure.Terminal if the newest version isn't {@code current}
      */
     long writeKv(Secret token, String mount, String path, JsonNode data, long current);
 
@@ -129,18 +129,16 @@ public interface VaultClient {
 
     /**
      * {@code GET <mount>/metadata/<path>} and {@code GET <mount>/data/<path>?version=…} of a KV version 2 engine,
-     * untouched; empty where there is nothing. Holds secrets.
+     * unchanged. Empty if it doesn't exist. Holds secrets.
      *
      * @param version of the data; empty: the metadata
      */
     Optional<JsonNode> readKv(Secret token, String mount, String path, OptionalLong version);
 
-    /** {@code GET} of something small below {@code v1/}; its {@code data}, or all where none is. */
+    /** {@code GET v1/<path>}, up to 1 MiB. Returns the answer's {@code data}, or all of it if it has none. */
     JsonNode read(Secret token, String path);
 
-    /**
-     * {@code GET} of something small below {@code v1/} that may not be there; its {@code data}, or all where none is.
-     */
+    /** As {@link #read}; empty if the path doesn't exist. */
     Optional<JsonNode> find(Secret token, String path);
 
     /**
@@ -151,17 +149,17 @@ public interface VaultClient {
     boolean knows(Secret token);
 
     /**
-     * {@code POST <path>} of something small below {@code v1/}.
+     * {@code POST v1/<path>}.
      *
-     * @return the answer's {@code data}, or all where none is; may hold secrets
-     * @throws io.vaultdr.model.Failure.OutcomeUnknown where no answer came
+     * @return the answer's {@code data}, or all of it if it has none; it may hold secrets
+     * @throws io.vaultdr.model.Failure.OutcomeUnknown if no answer came
      */
     JsonNode write(Secret token, String path, Map<String, ?> body);
 
-    /** {@code DELETE <path>} of something small below {@code v1/}. */
+    /** {@code DELETE v1/<path>}. */
     void delete(Secret token, String path);
 
-    /** {@code LIST <path>}: its keys; none where the server has nothing there. */
+    /** {@code LIST <path>}: its keys; none if the path doesn't exist. */
     List<String> list(Secret token, String path);
 
     /** {@code GET sys/audit}: the devices by their paths, each with a slash at its end. */
@@ -187,7 +185,7 @@ public interface VaultClient {
      */
     record SealStatus(String type, boolean initialised, boolean sealed, Optional<String> version,
             Optional<String> clusterId) {
-        /** The type of a server that unseals itself and doesn't tell by what: Vault before 1.15, once initialised. */
+        /** An initialised Vault before 1.15 doesn't report the type of its auto-unseal. */
         public static final String UNKNOWN_TYPE = "unknown";
     }
 
@@ -205,7 +203,7 @@ public interface VaultClient {
     /**
      * Autopilot's view, up to five seconds old.
      *
-     * @param nonVoters the ids of those that are kept from voting; who only joins isn't among them
+     * @param nonVoters the ids of the demoted servers; a server that is still joining isn't among them
      * @param healthyServers the ids of the servers that it hears from and that keep up
      * @param versions of the servers, by their ids
      */
@@ -226,8 +224,8 @@ public interface VaultClient {
     }
 
     /**
-     * An audit device, as a server's configuration declares it or its API tells it. A server compares all of this with
-     * its configuration when it becomes active, and stays a standby where anything differs.
+     * An audit device, as a server's configuration declares it or its API reports it. A server compares all of this
+     * with its configuration when it becomes active, and stays a standby if anything differs.
      *
      * @param options as they were given; what may hold a secret is {@link #WITHHELD}
      * @param local whether it isn't replicated (Vault Enterprise)
@@ -237,7 +235,7 @@ public interface VaultClient {
         /** Stands for a value that isn't kept. */
         public static final String WITHHELD = "(withheld)";
 
-        /** Of the type {@code http}: a log service's address and headers often carry its key. */
+        /** Secret options of the type {@code http}: a log service's address and headers often contain its key. */
         private static final Set<String> SECRETS = Set.of("uri", "headers");
 
         public AuditDevice {

@@ -81,7 +81,7 @@ class AutoScalingNodesTest {
     }
 
     @Test
-    void aGroupThatIsntThereIsTold() {
+    void reportsAMissingGroup() {
         doReturn(DescribeAutoScalingGroupsResponse.builder().build()).when(autoScaling)
                 .describeAutoScalingGroups(any(DescribeAutoScalingGroupsRequest.class));
 
@@ -140,7 +140,7 @@ class AutoScalingNodesTest {
     }
 
     @Test
-    void otherRefusalsAndSilenceAreToldApart() {
+    void distinguishesOtherRefusalsFromNoAnswer() {
         doThrow(refused("Lifecycle hook terminate not found")).doThrow(ApiCallTimeoutException.create(30_000))
                 .when(autoScaling)
                 .recordLifecycleActionHeartbeat(any(RecordLifecycleActionHeartbeatRequest.class));

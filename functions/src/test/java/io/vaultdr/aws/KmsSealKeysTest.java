@@ -40,9 +40,9 @@ class KmsSealKeysTest {
                 KeyState.PENDING_DELETION, State.PENDING_DELETION, KeyState.PENDING_REPLICA_DELETION,
                 State.PENDING_DELETION, KeyState.UNAVAILABLE, State.UNREACHABLE, KeyState.UNKNOWN_TO_SDK_VERSION,
                 State.UNREACHABLE);
-        states.forEach((is, told) -> {
+        states.forEach((is, expected) -> {
             state = is;
-            assertEquals(told, new KmsSealKeys(kms).state("arn"), is.name());
+            assertEquals(expected, new KmsSealKeys(kms).state("arn"), is.name());
         });
     }
 
@@ -51,9 +51,9 @@ class KmsSealKeysTest {
         Map<RuntimeException, State> failures = Map.of(NotFoundException.builder().message("no").build(), State.MISSING,
                 SdkClientException.create("no route"), State.UNREACHABLE,
                 KmsException.builder().statusCode(400).message("denied").build(), State.UNREACHABLE);
-        failures.forEach((thrown, told) -> {
+        failures.forEach((thrown, expected) -> {
             failure = Optional.of(thrown);
-            assertEquals(told, new KmsSealKeys(kms).state("arn"), thrown.toString());
+            assertEquals(expected, new KmsSealKeys(kms).state("arn"), thrown.toString());
         });
         Mockito.verify(kms, Mockito.times(3)).describeKey(any(DescribeKeyRequest.class));
     }

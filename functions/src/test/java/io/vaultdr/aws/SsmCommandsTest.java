@@ -67,7 +67,7 @@ class SsmCommandsTest {
     }
 
     @Test
-    void aDocumentThatFailedIsToldApart() {
+    void reportsADocumentThatFailed() {
         sent();
         doReturn(invocations(invocation("i-1", "Failed", "Failed"))).when(ssm)
                 .listCommandInvocations(any(ListCommandInvocationsRequest.class));

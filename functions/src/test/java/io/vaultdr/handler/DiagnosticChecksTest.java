@@ -33,7 +33,7 @@ class DiagnosticChecksTest {
     }
 
     @Test
-    void areTakenAtOnceAndToldInTheirOrder() {
+    void runAtOnceAndAreReportedInTheirOrder() {
         CountDownLatch both = new CountDownLatch(2);
         DiagnosticChecks checks = none();
         for (String target : List.of("first", "second")) {
@@ -51,7 +51,7 @@ class DiagnosticChecksTest {
     }
 
     @Test
-    void tellAFailureAndItsRemedyWithoutEndingTheOthers() {
+    void reportAFailureAndItsRemedyWithoutEndingTheOthers() {
         assertEquals(
                 List.of(Check.failed("ledger", "table", "read it: 403", "Allow it"),
                         Check.notLookedAt("document", "stop", "it stops servers"),
@@ -90,7 +90,7 @@ class DiagnosticChecksTest {
     /** Only an enabled key opens anything, and every other state says what to do. */
     @ParameterizedTest
     @EnumSource(SealKeys.State.class)
-    void aKeyIsWellWhenItIsEnabled(SealKeys.State state) {
+    void aKeyPassesWhenItIsEnabled(SealKeys.State state) {
         Check check = DiagnosticChecks.key("arn", state);
         boolean usable = state == SealKeys.State.USABLE;
         assertEquals(usable ? Result.OK : Result.FAILED, check.result());

@@ -92,7 +92,7 @@ class FailoverHandlersIT {
         }
         Assessment stored = adapters().ledger().assessment().orElseThrow();
         assertEquals("UNCLEAR", stored.diagnosis());
-        assertEquals(2, stored.version(), "nobody is told while vantages are still deployed");
+        assertEquals(2, stored.version(), "nobody is paged while vantages are still deployed");
     }
 
     /** What every Backup stack writes, and moto dates. */

@@ -68,7 +68,7 @@ class ProofNeedsIT extends ProofCases {
 
     /** Vault before 1.15 doesn't say what unseals it. */
     @Test
-    void aSealThatWasntToldIsTried() {
+    void anUnknownSealIsTried() {
         assertEquals(Optional.empty(), prove(claiming("untold", it -> {
             ((ObjectNode) it.get("needs")).put("sealType", SealStatus.UNKNOWN_TYPE);
             return it;

@@ -292,7 +292,7 @@ class RotateLoginsIT {
     }
 
     @Test
-    void aLoginThatIsMissingIsToldWithWhatToDo() {
+    void aLoginThatIsMissingIsReportedWithWhatToDo() {
         aws.secretsManager(DR).deleteSecret(it -> it.secretId(THERE + "/verify").forceDeleteWithoutRecovery(true));
 
         Report report = run(Duration.ZERO, false);

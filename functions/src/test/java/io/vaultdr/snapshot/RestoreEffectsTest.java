@@ -41,13 +41,13 @@ class RestoreEffectsTest {
         List<Mount> many = IntStream.rangeClosed(1, 40).mapToObj(i -> mount("db-" + i + "/", i)).toList();
         RestoreEffects effects = new RestoreEffects(Map.of(Effect.DATABASES, many), false);
 
-        List<String> told = RestoreEffects.sentences(SNAPSHOT, Optional.of(effects));
+        List<String> sentences = RestoreEffects.sentences(SNAPSHOT, Optional.of(effects));
 
-        assertTrue(told.getFirst()
+        assertTrue(sentences.getFirst()
                 .endsWith(": db-40/ 40, db-39/ 39, db-38/ 38, db-37/ 37, db-36/ 36, db-35/ 35 and 34"
                         + " smaller mounts."),
-                told::toString);
-        assertTrue(told.getLast().contains("couldn't count everywhere"), told::toString);
+                sentences::toString);
+        assertTrue(sentences.getLast().contains("couldn't count everywhere"), sentences::toString);
     }
 
     @Test

@@ -56,7 +56,7 @@ class AwsLoginIT {
     private static final String ID = "vault.payments.example.com";
     private static final AwsLogin LOGIN = new AwsLogin("team/aws", Optional.of(ID));
 
-    /** The server, told otherwise by {@code changes}. */
+    /** The server, with its settings changed by {@code changes}. */
     private static final class Server implements AutoCloseable {
         private final URI address;
         private final ServerProcess process;

@@ -42,7 +42,7 @@ class OlderVaultIT {
 
     /** Its recovery keys are shares, and it calls the seal so. */
     @Test
-    void theSealOfANodeThatUnsealsItselfIsntTold() {
+    void theSealOfANodeThatUnsealsItselfIsUnknown() {
         answer("seal-status", 200, """
                 {"type": "shamir", "initialized": true, "sealed": false, "t": 1, "n": 1, "progress": 0, "nonce": "",
                  "version": "1.14.8", "recovery_seal": true, "storage_type": "raft"}""", "");
@@ -50,7 +50,7 @@ class OlderVaultIT {
     }
 
     @Test
-    void aSealThatPeopleOpenIsTold() {
+    void aSealThatPeopleOpenIsReported() {
         answer("seal-status", 200,
                 """
                         {"type": "shamir", "initialized": true, "sealed": false, "version": "1.14.8", "recovery_seal": false}""",

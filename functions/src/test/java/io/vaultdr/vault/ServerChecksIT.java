@@ -215,7 +215,7 @@ class ServerChecksIT {
                     look(of, Optional.of(tls.caPem()), new Limits(SHORT.name(), SHORT.connect(), Duration.ofDays(60)),
                             Expected.SERVING, Optional.empty()));
             assertEquals(Result.OK, soon.result());
-            assertTrue(soon.fix().startsWith("Renew the certificate: it ends 20"), soon::fix);
+            assertTrue(soon.fix().startsWith("Renew the certificate: it expires 20"), soon::fix);
         }
     }
 
@@ -347,7 +347,7 @@ class ServerChecksIT {
         List<Check> checks = look(Clusters.of(List.of(gone)), Optional.empty(), SHORT, Expected.ANYTHING,
                 Optional.empty());
         assertTrue(checks.stream().noneMatch(it -> it.result() == Result.FAILED));
-        assertTrue(of(Check.TCP, checks).saw().startsWith("it needn't be there now: "));
+        assertTrue(of(Check.TCP, checks).saw().startsWith("it isn't needed now: "));
     }
 
     /** What is well where, over the whole table. */
