@@ -19,6 +19,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +35,9 @@ import java.util.stream.Stream;
  */
 public record Inventory(List<Snapshot> snapshots, List<String> hidden, List<String> unreadable, List<Orphans> loose) {
     private static final Logger LOG = LoggerFactory.getLogger(Inventory.class);
+
+    private static final String MANIFEST = ".json";
+    private static final String PROOF = ".proof.json";
 
     /** How many manifests and proofs are read at once. */
     private static final int WIDTH = 32;
@@ -62,11 +67,7 @@ public record Inventory(List<Snapshot> snapshots, List<String> hidden, List<Stri
         }
     }
 
-    /**
-     * Every version of a snapshot's objects in one bucket.
-     *
-     * @param bucket which
-     */
+    /** Every version of a snapshot's objects in one bucket. */
     public record Copy(ObjectVersions bucket, List<Version> manifests, List<Version> proofs, List<Version> archives) {
         private Copy(ObjectVersions bucket) {
             this(bucket, new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
@@ -91,10 +92,12 @@ public record Inventory(List<Snapshot> snapshots, List<String> hidden, List<Stri
         }
 
         /** Archives of other runs with the same id, which weren't committed. */
-        private List<Version> lost(Manifest manifest) {
+        private Stream<Orphans> lost(Manifest manifest) {
             return archive(manifest).isEmpty()
-                    ? List.of()
-                    : archives.stream().filter(version -> !version.key().equals(manifest.archiveKey())).toList();
+                    ? Stream.empty()
+                    : archives.stream()
+                            .filter(it -> !it.key().equals(manifest.archiveKey()))
+                            .map(it -> new Orphans(bucket, List.of(it)));
         }
     }
 
@@ -104,7 +107,7 @@ public record Inventory(List<Snapshot> snapshots, List<String> hidden, List<Stri
      * @throws Failure if one of them doesn't answer, since nothing can be decided then
      */
     public static Inventory of(List<? extends ObjectVersions> buckets) {
-        Map<String, List<Copy>> byId = new HashMap<>();
+        Map<String, List<Copy>> byId = new TreeMap<>(Comparator.reverseOrder());
         List<List<Version>> listed = Parallel.each(buckets, ObjectVersions::list);
         for (int i = 0; i < buckets.size(); i++) {
             Map<String, Copy> here = new HashMap<>();
@@ -113,27 +116,14 @@ public record Inventory(List<Snapshot> snapshots, List<String> hidden, List<Stri
             }
             here.forEach((id, copy) -> byId.computeIfAbsent(id, it -> new ArrayList<>()).add(copy));
         }
-        List<String> ids = byId.keySet().stream().sorted(Comparator.reverseOrder()).toList();
-        List<Snapshot> snapshots = new ArrayList<>();
-        List<String> hidden = new ArrayList<>();
-        List<String> unreadable = new ArrayList<>();
-        List<Orphans> loose = new ArrayList<>();
-        List<Read> read = Parallel.each(ids, WIDTH, id -> read(id, byId.getOrDefault(id, List.of())));
-        for (Read one : read) {
-            switch (one) {
-                case Whole(Snapshot snapshot) -> {
-                    snapshots.add(snapshot);
-                    snapshot.copies()
-                            .forEach(copy -> copy.lost(snapshot.manifest())
-                                    .forEach(it -> loose.add(new Orphans(copy.bucket(), List.of(it)))));
-                }
-                case Hidden(String id) -> hidden.add(id);
-                case Unreadable(String id) -> unreadable.add(id);
-                case Remains(List<Copy> copies) ->
-                    copies.forEach(copy -> loose.add(new Orphans(copy.bucket(), copy.all().toList())));
-            }
-        }
-        return new Inventory(snapshots, hidden, unreadable, loose);
+        List<Inventory> parts = Parallel.each(List.copyOf(byId.entrySet()), WIDTH,
+                it -> read(it.getKey(), it.getValue()));
+        return new Inventory(joined(parts, Inventory::snapshots), joined(parts, Inventory::hidden),
+                joined(parts, Inventory::unreadable), joined(parts, Inventory::loose));
+    }
+
+    private static <T> List<T> joined(List<Inventory> parts, Function<Inventory, List<T>> kind) {
+        return parts.stream().map(kind).flatMap(List::stream).toList();
     }
 
     /** The lineage of the newest snapshot that has one. */
@@ -141,19 +131,11 @@ public record Inventory(List<Snapshot> snapshots, List<String> hidden, List<Stri
         return Serving.lineage(snapshots.stream().map(Snapshot::manifest));
     }
 
-    private sealed interface Read {}
-
-    private record Whole(Snapshot snapshot) implements Read {}
-
-    private record Hidden(String id) implements Read {}
-
-    private record Unreadable(String id) implements Read {}
-
-    private record Remains(List<Copy> copies) implements Read {}
-
-    private static Read read(String id, List<Copy> copies) {
+    /** The inventory of one id. */
+    private static Inventory read(String id, List<Copy> copies) {
         if (copies.stream().allMatch(copy -> copy.manifests().isEmpty())) {
-            return new Remains(copies);
+            return new Inventory(List.of(), List.of(), List.of(),
+                    copies.stream().map(copy -> new Orphans(copy.bucket(), copy.all().toList())).toList());
         }
         try {
             Optional<Manifest> manifest = copies.stream()
@@ -161,29 +143,24 @@ public record Inventory(List<Snapshot> snapshots, List<String> hidden, List<Stri
                     .map(copy -> copy.bucket().manifest(id))
                     .flatMap(Optional::stream)
                     .findFirst();
-            return manifest.isEmpty()
-                    ? new Hidden(id)
-                    : new Whole(new Snapshot(manifest.get(), proof(id, copies), copies));
+            if (manifest.isEmpty()) {
+                return new Inventory(List.of(), List.of(id), List.of(), List.of());
+            }
+            return new Inventory(List.of(new Snapshot(manifest.get(), proof(id, copies), copies)), List.of(), List.of(),
+                    copies.stream().flatMap(copy -> copy.lost(manifest.get())).toList());
         } catch (Failure.Terminal e) {
             LOG.warn("A snapshot can't be judged and stays: {}", e.getMessage());
-            return new Unreadable(id);
+            return new Inventory(List.of(), List.of(), List.of(id), List.of());
         }
     }
 
     private static Optional<Proof> proof(String id, List<Copy> copies) {
         return copies.stream()
-                .filter(copy -> copy.proofs().stream().anyMatch(Inventory::provesVisibly))
+                .filter(copy -> copy.proofs().stream().anyMatch(it -> it.visible() && it.key().endsWith(PROOF)))
                 .map(copy -> copy.bucket().proof(id))
                 .flatMap(Optional::stream)
                 .max(Comparator.comparing(Proof::madeAt));
     }
-
-    private static boolean provesVisibly(Version version) {
-        return version.visible() && version.key().endsWith(PROOF);
-    }
-
-    private static final String MANIFEST = ".json";
-    private static final String PROOF = ".proof.json";
 
     private static void sort(Version version, ObjectVersions bucket, Map<String, Copy> copies) {
         String key = version.key();

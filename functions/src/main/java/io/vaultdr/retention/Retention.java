@@ -11,19 +11,16 @@ import java.time.LocalDate;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
-import java.time.temporal.TemporalAdjusters;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -71,7 +68,6 @@ public final class Retention {
             return verdict.equals(Optional.of(other));
         }
 
-        /** The same snapshot with a hold. */
         public Stored held(Hold by) {
             return new Stored(id, takenAt, lineage, verdict, Optional.of(by), cold);
         }
@@ -133,10 +129,9 @@ public final class Retention {
     public static List<Decision> plan(Collection<Stored> snapshots, Epoch serving, boolean proofs, Instant now,
             RetentionSettings settings) {
         List<Stored> counted = snapshots.stream().filter(stored -> !future(stored, now)).sorted(NEWEST_FIRST).toList();
-        Wanted wanted = new Wanted(counted, serving, settings);
-        Optional<Instant> proven = proofs ? wanted.keptForWantOfProofs() : Optional.empty();
+        Map<Stored, Rule> kept = kept(counted, serving, proofs, settings);
         return snapshots.stream().sorted(NEWEST_FIRST).map(stored -> {
-            Rule rule = future(stored, now) ? Rule.IN_THE_FUTURE : wanted.rule(stored, proven);
+            Rule rule = future(stored, now) ? Rule.IN_THE_FUTURE : kept.getOrDefault(stored, unwanted(stored));
             return new Decision(stored, action(stored, rule, now, settings), rule);
         }).toList();
     }
@@ -158,108 +153,61 @@ public final class Retention {
         };
     }
 
-    /** The snapshots that each rule keeps. */
-    private static final class Wanted {
-        private static final Map<Rule, Function<Instant, Object>> PERIODS = new EnumMap<>(
-                Map.of(Rule.HOURLY, time -> time.truncatedTo(ChronoUnit.HOURS), Rule.DAILY, Wanted::day, Rule.WEEKLY,
-                        time -> day(time).with(TemporalAdjusters.previousOrSame(DayOfWeek.MONDAY)), Rule.MONTHLY,
-                        time -> YearMonth.from(day(time))));
+    /** The first rule that keeps each snapshot. {@code all} are newest first. */
+    private static Map<Stored, Rule> kept(List<Stored> all, Epoch serving, boolean proofs, RetentionSettings settings) {
+        Map<Stored, Rule> kept = new HashMap<>();
+        BiConsumer<Rule, Stream<Stored>> keep = (rule, some) -> some.forEach(it -> kept.putIfAbsent(it, rule));
+        List<Stored> notRefuted = all.stream().filter(it -> !it.is(Verdict.REFUTED)).toList();
+        List<Stored> own = notRefuted.stream().filter(it -> it.lineage().equals(Optional.of(serving))).toList();
 
-        private final Epoch serving;
-        private final List<Stored> all;
-        private final List<Stored> own;
-        private final Set<Stored> newestProven = new HashSet<>();
-        private final Set<Stored> last = new HashSet<>();
-        private final Instant oldestOfLast;
-        private final Map<Rule, Set<Stored>> periodical = new EnumMap<>(Rule.class);
-
-        /**
-         * @param all newest first
-         */
-        Wanted(List<Stored> all, Epoch serving, RetentionSettings settings) {
-            this.serving = serving;
-            this.all = all;
-            this.own = all.stream().filter(this::serves).toList();
-            Set<Optional<Epoch>> lineages = new HashSet<>();
-            all.stream()
-                    .filter(stored -> stored.is(Verdict.PROVEN) && lineages.add(stored.lineage()))
-                    .forEach(newestProven::add);
-            for (List<Stored> counted : List.of(own, all)) {
-                standing(counted).limit(settings.last()).forEach(last::add);
-            }
-            oldestOfLast = standing(all).limit(settings.last())
-                    .map(Stored::takenAt)
-                    .min(Comparator.naturalOrder())
-                    .orElse(Instant.MIN);
-            Map.of(Rule.HOURLY, settings.hourly(), Rule.DAILY, settings.daily(), Rule.WEEKLY, settings.weekly(),
-                    Rule.MONTHLY, settings.monthly())
-                    .forEach((rule, count) -> periodical.put(rule,
-                            ofPeriods(Objects.requireNonNull(PERIODS.get(rule)), count)));
+        Set<Optional<Epoch>> lineages = new HashSet<>();
+        keep.accept(Rule.NEWEST_PROVEN, all.stream().filter(it -> it.is(Verdict.PROVEN) && lineages.add(it.lineage())));
+        List<Stored> proven = own.stream().filter(it -> it.is(Verdict.PROVEN)).toList();
+        if (proofs && proven.size() < 2) {
+            Instant since = proven.isEmpty() ? Instant.MIN : proven.getFirst().takenAt();
+            keep.accept(Rule.TOO_FEW_PROVEN, all.stream().filter(it -> !it.takenAt().isBefore(since)));
         }
+        List<Stored> last = notRefuted.stream().limit(settings.last()).toList();
+        keep.accept(Rule.LAST, Stream.concat(own.stream().limit(settings.last()), last.stream()));
+        Instant lately = last.isEmpty() ? Instant.MIN : last.getLast().takenAt();
+        keep.accept(Rule.REFUTED_LATELY,
+                all.stream().filter(it -> it.is(Verdict.REFUTED) && it.takenAt().isAfter(lately)));
 
-        private boolean serves(Stored stored) {
-            return stored.lineage().equals(Optional.of(serving));
-        }
+        List<List<Stored>> counted = List.of(own, notRefuted);
+        keep.accept(Rule.HOURLY, best(counted, settings.hourly(), time -> time.truncatedTo(ChronoUnit.HOURS)));
+        keep.accept(Rule.DAILY, best(counted, settings.daily(), Retention::day));
+        keep.accept(Rule.WEEKLY, best(counted, settings.weekly(), time -> day(time).with(DayOfWeek.MONDAY)));
+        keep.accept(Rule.MONTHLY, best(counted, settings.monthly(), time -> YearMonth.from(day(time))));
+        return kept;
+    }
 
-        private static Stream<Stored> standing(List<Stored> stored) {
-            return stored.stream().filter(one -> !one.is(Verdict.REFUTED));
-        }
+    /** Of each list, the best snapshot of each lineage in each of the newest {@code count} periods. */
+    private static Stream<Stored> best(List<List<Stored>> lists, int count, Function<Instant, Object> period) {
+        return lists.stream().flatMap(list -> {
+            Set<Object> newest = Set
+                    .copyOf(list.stream().map(Stored::takenAt).map(period).distinct().limit(count).toList());
+            Map<List<Object>, Stored> chosen = new HashMap<>();
+            list.stream()
+                    .filter(it -> newest.contains(period.apply(it.takenAt())))
+                    .forEach(it -> chosen.merge(List.of(it.lineage(), period.apply(it.takenAt())), it,
+                            Retention::better));
+            return chosen.values().stream();
+        });
+    }
 
-        private static LocalDate day(Instant time) {
-            return LocalDate.ofInstant(time, ZoneOffset.UTC);
-        }
+    private static Stored better(Stored newer, Stored older) {
+        return older.is(Verdict.PROVEN) && !newer.is(Verdict.PROVEN) ? older : newer;
+    }
 
-        /** The best snapshot of each lineage in each of the newest {@code count} periods. */
-        private Set<Stored> ofPeriods(Function<Instant, Object> period, int count) {
-            Set<Stored> best = new HashSet<>();
-            for (List<Stored> counted : List.of(own, all)) {
-                Set<Object> newest = standing(counted).map(stored -> period.apply(stored.takenAt()))
-                        .distinct()
-                        .limit(count)
-                        .collect(Collectors.toSet());
-                Map<List<Object>, Stored> chosen = new HashMap<>();
-                standing(counted).filter(stored -> newest.contains(period.apply(stored.takenAt())))
-                        .forEach(stored -> chosen.merge(List.of(stored.lineage(), period.apply(stored.takenAt())),
-                                stored, Wanted::better));
-                best.addAll(chosen.values());
-            }
-            return best;
-        }
+    private static LocalDate day(Instant time) {
+        return LocalDate.ofInstant(time, ZoneOffset.UTC);
+    }
 
-        private static Stored better(Stored newer, Stored older) {
-            return older.is(Verdict.PROVEN) && !newer.is(Verdict.PROVEN) ? older : newer;
-        }
-
-        /** Everything newer than this is kept until two snapshots are proven; empty if they are. */
-        Optional<Instant> keptForWantOfProofs() {
-            List<Stored> proven = own.stream().filter(stored -> stored.is(Verdict.PROVEN)).limit(2).toList();
-            return proven.size() == 2
-                    ? Optional.empty()
-                    : Optional.of(proven.stream().map(Stored::takenAt).findFirst().orElse(Instant.MIN));
-        }
-
-        Rule rule(Stored stored, Optional<Instant> newerStays) {
-            if (newestProven.contains(stored)) {
-                return Rule.NEWEST_PROVEN;
-            }
-            if (newerStays.filter(than -> !stored.takenAt().isBefore(than)).isPresent()) {
-                return Rule.TOO_FEW_PROVEN;
-            }
-            if (last.contains(stored)) {
-                return Rule.LAST;
-            }
-            if (stored.is(Verdict.REFUTED) && stored.takenAt().isAfter(oldestOfLast)) {
-                return Rule.REFUTED_LATELY;
-            }
-            for (Rule rule : List.of(Rule.HOURLY, Rule.DAILY, Rule.WEEKLY, Rule.MONTHLY)) {
-                if (Objects.requireNonNull(periodical.get(rule)).contains(stored)) {
-                    return rule;
-                }
-            }
-            return stored.hold().map(hold -> switch (hold) {
-                case LOCKED -> Rule.LOCKED;
-                case LEGAL_HOLD -> Rule.LEGAL_HOLD;
-            }).orElse(stored.is(Verdict.REFUTED) ? Rule.REFUTED : Rule.NOT_WANTED);
-        }
+    /** The rule for a snapshot that only a hold can keep. */
+    private static Rule unwanted(Stored stored) {
+        return stored.hold().map(hold -> switch (hold) {
+            case LOCKED -> Rule.LOCKED;
+            case LEGAL_HOLD -> Rule.LEGAL_HOLD;
+        }).orElse(stored.is(Verdict.REFUTED) ? Rule.REFUTED : Rule.NOT_WANTED);
     }
 }

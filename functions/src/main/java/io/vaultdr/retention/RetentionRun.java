@@ -28,9 +28,9 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -56,8 +56,14 @@ import java.util.stream.Stream;
  * For each snapshot the manifests are deleted first, then proofs and claims, then archives. If a run is killed in
  * between, the rest is no snapshot any more, and a run a day later deletes it. If the time isn't enough, the next run
  * continues.
+ *
+ * @param turn whether this function deletes while that side serves
+ * @param serving asks the ledger; throws {@link Failure} where it can't be read
+ * @param proofs whether this vault's snapshots are proven
+ * @param buckets every bucket of the vault, or of its account
  */
-public final class RetentionRun {
+public record RetentionRun(Predicate<Side> turn, Supplier<Serving> serving, boolean proofs, RetentionSettings settings,
+        List<? extends ObjectVersions> buckets, VaultMetrics metrics) {
     private static final Logger LOG = LoggerFactory.getLogger(RetentionRun.class);
 
     /** How many snapshots are deleted together: first all their manifests, then their proofs, then their archives. */
@@ -72,29 +78,6 @@ public final class RetentionRun {
     private static final int LISTED = 1000;
 
     private static final Duration WORTHWHILE = Duration.ofSeconds(15);
-
-    private final Predicate<Side> turn;
-    private final Supplier<Serving> serving;
-    private final boolean proofs;
-    private final RetentionSettings settings;
-    private final List<? extends ObjectVersions> buckets;
-    private final VaultMetrics metrics;
-
-    /**
-     * @param turn whether this function deletes while that side serves
-     * @param serving asks the ledger; throws {@link Failure} where it can't be read
-     * @param proofs whether this vault's snapshots are proven
-     * @param buckets every bucket of the vault, or of its account
-     */
-    public RetentionRun(Predicate<Side> turn, Supplier<Serving> serving, boolean proofs, RetentionSettings settings,
-            List<? extends ObjectVersions> buckets, VaultMetrics metrics) {
-        this.turn = turn;
-        this.serving = serving;
-        this.proofs = proofs;
-        this.settings = settings;
-        this.buckets = buckets;
-        this.metrics = metrics;
-    }
 
     /** The result of a run. */
     public enum Result {
@@ -133,25 +116,23 @@ public final class RetentionRun {
     private record State(Epoch lineage, List<Optional<Freeze>> frozen, List<Optional<Acceptance>> accepted,
             List<Boolean> lockable, Inventory inventory) {
         /** The newest acceptance in any bucket. */
-        private Optional<Acceptance> word() {
+        private Optional<Acceptance> acceptance() {
             return newest(accepted);
         }
 
         private Optional<Freeze> freeze(Instant now) {
             return frozen.stream()
                     .flatMap(Optional::stream)
-                    .filter(it -> word().filter(said -> said.covers(it)).isEmpty())
+                    .filter(it -> acceptance().filter(newest -> newest.covers(it)).isEmpty())
                     .findFirst()
                     .or(() -> ShrinkGuard.look(
                             inventory.snapshots().stream().map(s -> Sample.of(s.manifest(), s.proof())).toList(),
-                            word(), now));
+                            acceptance(), now));
         }
     }
 
-    /**
-     * @param lineage if it is empty, the newest snapshot's lineage is used
-     */
-    private State see(Optional<Epoch> lineage) {
+    /** Without a {@code lineage}, that of the newest snapshot counts. */
+    private State read(Optional<Epoch> lineage) {
         Inventory inventory = Inventory.of(buckets);
         return new State(lineage.orElseGet(inventory::lineage), Parallel.each(buckets, ObjectVersions::frozen),
                 Parallel.each(buckets, ObjectVersions::accepted), Parallel.each(buckets, ObjectVersions::lockable),
@@ -181,7 +162,7 @@ public final class RetentionRun {
         } catch (Failure e) {
             ledger = Optional.of(e);
         }
-        State seen = see(lineage);
+        State seen = read(lineage);
         Work work = new Work(seen, deadline);
         return new Plan(seen.inventory(), work.plan, seen.freeze(work.now), seen.lineage(), ledger);
     }
@@ -199,7 +180,7 @@ public final class RetentionRun {
                 LOG.info("Nothing is deleted from here: {} serves", now.side());
                 return ended(Result.NOT_SERVING, List.of());
             }
-            seen = see(Optional.of(now.lineage()));
+            seen = read(Optional.of(now.lineage()));
         } catch (Failure e) {
             if (dryRun) {
                 throw e;
@@ -218,7 +199,7 @@ public final class RetentionRun {
             metrics.publish(List.of(Measure.count("RetentionFrozen", 1), Measure.count("RetentionDeleted", 0)));
             return work.report(Result.FROZEN, freeze);
         }
-        work.spread();
+        work.copyAcceptance();
         work.carryOut();
         Report report = work.report(work.problems.isEmpty() ? Result.DONE : Result.UNFINISHED, freeze);
         report.problems().forEach(what -> LOG.warn("Retention is unfinished: {}", what));
@@ -250,15 +231,15 @@ public final class RetentionRun {
         Optional<Freeze> freeze = Parallel.each(buckets, ObjectVersions::frozen)
                 .stream()
                 .flatMap(Optional::stream)
-                .filter(it -> before.filter(said -> said.covers(it)).isEmpty())
+                .filter(it -> before.filter(newest -> newest.covers(it)).isEmpty())
                 .max(Comparator.comparing(it -> it.sample().takenAt()));
-        Optional<Acceptance> word = freeze.map(it -> new Acceptance(now, by, reason, it.sample()));
-        word.ifPresent(it -> {
+        Optional<Acceptance> acceptance = freeze.map(it -> new Acceptance(now, by, reason, it.sample()));
+        acceptance.ifPresent(it -> {
             buckets.forEach(bucket -> bucket.accept(it));
             buckets.forEach(ObjectVersions::unfreeze);
             LOG.warn("{} accepted that snapshots fell ({}): {}", by, it.baseline().id(), reason);
         });
-        return word;
+        return acceptance;
     }
 
     /** One run's plan and its results. */
@@ -270,9 +251,8 @@ public final class RetentionRun {
         private final List<Decision> plan;
         private final List<Orphans> loose;
         private final Map<String, Snapshot> byId;
-        private final List<String> problems = new ArrayList<>();
-        private final Set<String> gone = new HashSet<>();
-        private final Set<String> marked = new HashSet<>();
+        private final List<String> problems = Collections.synchronizedList(new ArrayList<>());
+        private final Set<String> done = new HashSet<>();
         private int swept;
         private boolean carriedOut;
 
@@ -284,14 +264,8 @@ public final class RetentionRun {
             this.byId = inventory.snapshots()
                     .stream()
                     .collect(Collectors.toMap(s -> s.manifest().id(), Function.identity()));
-            List<Stored> stored = inventory.snapshots().stream().map(Snapshot::stored).toList();
-            List<Decision> first = plan(stored);
-            Map<String, Hold> held = held(first);
-            this.plan = held.isEmpty()
-                    ? first
-                    : plan(stored.stream()
-                            .map(one -> Optional.ofNullable(held.get(one.id())).map(one::held).orElse(one))
-                            .toList());
+            List<Decision> withoutHolds = plan(inventory.snapshots().stream().map(Snapshot::stored).toList());
+            this.plan = plan(Parallel.each(withoutHolds, WIDTH, this::withHold));
             this.loose = inventory.loose()
                     .stream()
                     .filter(it -> it.before(now.minus(UNDER_WAY)))
@@ -303,27 +277,18 @@ public final class RetentionRun {
             return Retention.plan(stored, seen.lineage(), proofs, now, settings);
         }
 
-        /** Reads the holds of those snapshots that would be deleted. */
-        private Map<String, Hold> held(List<Decision> first) {
-            Map<String, Hold> held = new HashMap<>();
-            List<String> going = first.stream()
-                    .filter(decision -> decision.action() == Action.DELETE)
-                    .map(decision -> decision.snapshot().id())
-                    .toList();
-            List<Optional<Hold>> answers = Parallel.each(going, WIDTH, this::heldBy);
-            for (int i = 0; i < going.size(); i++) {
-                String id = going.get(i);
-                answers.get(i).ifPresent(hold -> held.put(id, hold));
+        /** Reads the hold of a snapshot only if it would be deleted. */
+        private Stored withHold(Decision decision) {
+            Stored stored = decision.snapshot();
+            if (decision.action() != Action.DELETE) {
+                return stored;
             }
-            return held;
-        }
-
-        private Optional<Hold> heldBy(String id) {
-            return snapshot(id).copies()
+            return snapshot(stored.id()).copies()
                     .stream()
-                    .map(copy -> holds(copy.bucket(), copy.all()))
-                    .flatMap(Optional::stream)
-                    .max(Comparator.naturalOrder());
+                    .flatMap(copy -> holds(copy.bucket(), copy.all()).stream())
+                    .max(Comparator.naturalOrder())
+                    .map(stored::held)
+                    .orElse(stored);
         }
 
         private Optional<Hold> holds(ObjectVersions bucket, Stream<Version> versions) {
@@ -350,12 +315,12 @@ public final class RetentionRun {
         }
 
         /** Copies the newest acceptance to every bucket, and ends the freezes that it covers. */
-        private void spread() {
-            Optional<Acceptance> word = seen.word();
+        private void copyAcceptance() {
+            Optional<Acceptance> acceptance = seen.acceptance();
             for (int i = 0; i < buckets.size(); i++) {
                 ObjectVersions bucket = buckets.get(i);
-                if (!seen.accepted().get(i).equals(word)) {
-                    word.ifPresent(it -> attempt("accept in " + bucket.region(), () -> bucket.accept(it)));
+                if (!seen.accepted().get(i).equals(acceptance)) {
+                    acceptance.ifPresent(it -> attempt("accept in " + bucket.region(), () -> bucket.accept(it)));
                 }
                 if (seen.frozen().get(i).isPresent()) {
                     attempt("end the freeze of " + bucket.region(), bucket::unfreeze);
@@ -365,9 +330,9 @@ public final class RetentionRun {
 
         private void carryOut() {
             carriedOut = true;
-            List<Snapshot> going = decided(Action.DELETE).map(this::snapshot).toList();
-            for (int from = 0; from < going.size() && timeFor("delete"); from += TOGETHER) {
-                delete(going.subList(from, Math.min(going.size(), from + TOGETHER)));
+            List<Snapshot> toDelete = decided(Action.DELETE).map(this::snapshot).toList();
+            for (int from = 0; from < toDelete.size() && timeFor("delete"); from += TOGETHER) {
+                delete(toDelete.subList(from, Math.min(toDelete.size(), from + TOGETHER)));
             }
             if (timeFor("mark for the archive")) {
                 archive();
@@ -398,12 +363,10 @@ public final class RetentionRun {
 
         /** Deletes the manifests first, so that the rest is no snapshot any more. */
         private void delete(List<Snapshot> together) {
-            List<Snapshot> left = together;
-            for (Function<Copy, List<Version>> part : List.<Function<Copy, List<Version>>>of(Copy::manifests,
-                    Copy::proofs, Copy::archives)) {
-                left = without(left, part);
-            }
-            left.forEach(snapshot -> gone.add(snapshot.manifest().id()));
+            List<Snapshot> left = without(together, Copy::manifests);
+            left = without(left, Copy::proofs);
+            left = without(left, Copy::archives);
+            left.forEach(snapshot -> done.add(snapshot.manifest().id()));
         }
 
         /** Deletes one kind of object in all buckets at once. Returns the snapshots for which S3 refused nothing. */
@@ -434,15 +397,11 @@ public final class RetentionRun {
         private Set<Version> refused(ObjectVersions bucket, List<Version> versions) {
             try {
                 Map<Version, String> refused = bucket.delete(versions);
-                synchronized (problems) {
-                    refused.forEach((version, why) -> problems
-                            .add(version.key() + " in " + bucket.region() + " was not deleted: " + why));
-                }
+                refused.forEach((version, why) -> problems
+                        .add(version.key() + " in " + bucket.region() + " was not deleted: " + why));
                 return refused.keySet();
             } catch (Failure e) {
-                synchronized (problems) {
-                    problems.add("nothing deleted in " + bucket.region() + ": " + e.getMessage());
-                }
+                problems.add("nothing deleted in " + bucket.region() + ": " + e.getMessage());
                 // Some may have been deleted. The next run lists them again.
                 return new HashSet<>(versions);
             }
@@ -461,24 +420,22 @@ public final class RetentionRun {
                     }
                 }
                 return id;
-            }).forEach(marked::add);
+            }).forEach(done::add);
         }
 
         private void attempt(String what, Runnable call) {
             try {
                 call.run();
             } catch (Failure e) {
-                synchronized (problems) {
-                    problems.add(what + ": " + e.getMessage());
-                }
+                problems.add(what + ": " + e.getMessage());
             }
         }
 
         private Report report(Result result, Optional<Freeze> freeze) {
             Map<Rule, Integer> rules = new EnumMap<>(Rule.class);
             plan.forEach(decision -> rules.merge(decision.rule(), 1, Integer::sum));
-            List<ChangedSnapshot> deleted = going(Action.DELETE, gone);
-            List<ChangedSnapshot> archived = going(Action.ARCHIVE, marked);
+            List<ChangedSnapshot> deleted = changed(Action.DELETE);
+            List<ChangedSnapshot> archived = changed(Action.ARCHIVE);
             List<String> all = new ArrayList<>(problems);
             inventory.hidden()
                     .forEach(id -> all.add(id + " is hidden: somebody put a delete marker on"
@@ -491,7 +448,7 @@ public final class RetentionRun {
         }
 
         /** The snapshots with this action: those that are done, or in a dry run all. */
-        private List<ChangedSnapshot> going(Action action, Set<String> done) {
+        private List<ChangedSnapshot> changed(Action action) {
             return plan.stream()
                     .filter(decision -> decision.action() == action)
                     .filter(decision -> !carriedOut || done.contains(decision.snapshot().id()))

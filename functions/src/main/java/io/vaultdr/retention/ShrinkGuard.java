@@ -22,46 +22,7 @@ import java.util.stream.IntStream;
  * <p>
  * The newest snapshot is compared with the highest level of the thirty days before it, so that a slow loss is noticed
  * too. A level is the median of three successive snapshots, so that one outlier doesn't count. A drop must exceed both
- * a percentage and a number: a small cluster may lose one of three mounts.
- *
- * <table>
- * <caption>What is suspicious</caption>
- * <tr>
- * <th>measure</th>
- * <th>drop by more than</th>
- * <th>and by at least</th>
- * </tr>
- * <tr>
- * <td>secret engines, auth methods</td>
- * <td>30 %</td>
- * <td>2</td>
- * </tr>
- * <tr>
- * <td>policies</td>
- * <td>30 %</td>
- * <td>3</td>
- * </tr>
- * <tr>
- * <td>entities</td>
- * <td>50 %</td>
- * <td>10</td>
- * </tr>
- * <tr>
- * <td>keys</td>
- * <td>30 %</td>
- * <td>20</td>
- * </tr>
- * <tr>
- * <td>bytes, if contents aren't counted</td>
- * <td>50 %</td>
- * <td>1 MiB</td>
- * </tr>
- * <tr>
- * <td>bytes otherwise</td>
- * <td>90 %</td>
- * <td>1 MiB</td>
- * </tr>
- * </table>
+ * the percentage and the number of its {@link Measure}: a small cluster may lose one of three mounts.
  *
  * <p>
  * A drop from three or more to none is always suspicious. If contents are counted, bytes matter less: expired leases
@@ -87,10 +48,14 @@ public final class ShrinkGuard {
         }
     }
 
-    /** What is compared. Freezes, logs and tests use the same words. */
+    /**
+     * What is compared. A drop is suspicious if it is more than {@code percent} and at least {@code atLeast}. Freezes,
+     * logs and tests use the same words.
+     */
     public enum Measure {
         BYTES(50, 1 << 20), SECRET_ENGINES(30, 2), AUTH_METHODS(30, 2), POLICIES(30, 3), ENTITIES(50, 10), KEYS(30, 20);
 
+        /** The percentage for bytes if contents are counted. */
         private static final int BYTES_BESIDE_COUNTS = 90;
 
         private final int percent;
@@ -205,19 +170,13 @@ public final class ShrinkGuard {
 
     /** The highest median of three successive snapshots. */
     private static OptionalLong level(Measure measure, List<Sample> samples) {
-        long[] values = samples.stream()
-                .map(measure::of)
-                .flatMap(Optional::stream)
-                .mapToLong(Long::longValue)
-                .toArray();
-        return IntStream.rangeClosed(0, Math.max(0, values.length - LEVEL))
-                .mapToLong(start -> IntStream.range(start, Math.min(values.length, start + LEVEL))
-                        .mapToLong(i -> values[i])
-                        .sorted()
-                        .skip(Math.min(LEVEL, values.length) / 2)
-                        .findFirst()
-                        .orElse(0))
-                .filter(level -> values.length > 0)
+        List<Long> values = samples.stream().map(measure::of).flatMap(Optional::stream).toList();
+        if (values.isEmpty()) {
+            return OptionalLong.empty();
+        }
+        int width = Math.min(LEVEL, values.size());
+        return IntStream.rangeClosed(0, values.size() - width)
+                .mapToLong(start -> values.subList(start, start + width).stream().sorted().toList().get(width / 2))
                 .max();
     }
 }
