@@ -45,7 +45,7 @@ class LayoutTest {
             Map.entry("workflow",
                     Set.of("model", "runtime", "vault", "snapshot", "recovery", "failover", "traffic", "promotion")),
             Map.entry("drill", Set.of("model", "runtime", "vault", "snapshot", "recovery", "failover", "promotion")),
-            Map.entry("cluster", Set.of("model", "runtime", "vault", "snapshot", "failover", "setup")),
+            Map.entry("cluster", Set.of("model", "runtime", "vault", "snapshot", "failover", "promotion", "setup")),
             Map.entry("healing",
                     Set.of("model", "runtime", "vault", "failover", "promotion", "workflow", "setup", "cluster")),
             Map.entry("aws", without("aws")), Map.entry("handler", ALL));

@@ -197,7 +197,6 @@ final class FaultTolerance {
         /** The instance, and the peer of the same id. */
         String node();
 
-        /** Why. */
         Rule rule();
 
         /** Whether people are paged now. */
@@ -321,7 +320,7 @@ final class FaultTolerance {
         return decision instanceof Decision.Remove || decision instanceof Decision.StandDown;
     }
 
-    private static List<Instance> terminating(World world) {
+    static List<Instance> terminating(World world) {
         return world.instances().stream().filter(it -> it.lifecycle() == Lifecycle.TERMINATING).toList();
     }
 

@@ -9,8 +9,11 @@ import io.vaultdr.cluster.ServerSetup.Drift;
 import io.vaultdr.failover.Pager;
 import io.vaultdr.model.Failure;
 import io.vaultdr.model.Secret;
+import io.vaultdr.model.Side;
+import io.vaultdr.promotion.NodeCommands;
 import io.vaultdr.runtime.Deadline;
 import io.vaultdr.runtime.Json;
+import io.vaultdr.runtime.Parallel;
 import io.vaultdr.runtime.VaultMetrics;
 import io.vaultdr.runtime.VaultMetrics.Measure;
 import io.vaultdr.runtime.VaultSettings;
@@ -36,7 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Initialises and sets up home's cluster once, if the CDK app made it. After that it reports what differs from the
@@ -55,7 +58,8 @@ import java.util.function.Supplier;
  * they are lost. The nodes hold no data then, so they are wiped and initialised again. A cluster that somebody else
  * initialised is never touched.
  */
-public final class InitializeCluster {
+public record InitializeCluster(VaultSettings settings, VaultSetup setup, Ports ports, VaultMetrics metrics,
+        Clock clock) {
     private static final Logger LOG = LoggerFactory.getLogger(InitializeCluster.class);
 
     private static final int SHARES = 5;
@@ -67,36 +71,19 @@ public final class InitializeCluster {
     /** Usually a node needs some seconds to become active, or to be blank again after it was wiped. */
     private static final Duration SERVICE = Duration.ofSeconds(90);
 
-    private final VaultSettings settings;
-    private final VaultSettings.Cluster cluster;
-    private final VaultSetup setup;
-    private final ServerSetup parts;
-    private final Ports ports;
-    private final VaultMetrics metrics;
-    private final Clock clock;
+    /** Delivery takes up to 30 s; the rest is for stopping and starting the server. */
+    private static final Duration WIPING = Duration.ofSeconds(90);
 
     /**
      * What it uses.
      *
-     * @param wipe wipes the nodes and starts them blank; returns the result of each
      * @param initialisation the secret that remembers the state of the initialisation
      * @param recoveryKeys the secrets for the recovery keys, one in each region
      * @param logins the secrets of the logins in each region
      */
-    public record Ports(LeaderFinder finder, VaultClients clients, Login login, Supplier<String> wipe,
+    public record Ports(LeaderFinder finder, VaultClients clients, Login login, NodeCommands commands,
             StoredSecret initialisation, List<? extends StoredSecret> recoveryKeys, List<? extends LoginSecrets> logins,
             Pager pager) {}
-
-    /** Initialises home of {@code settings}, which is a made one. */
-    public InitializeCluster(VaultSettings settings, VaultSetup setup, Ports ports, VaultMetrics metrics, Clock clock) {
-        this.settings = settings;
-        this.cluster = settings.home();
-        this.setup = setup;
-        this.parts = new ServerSetup(setup, settings);
-        this.ports = ports;
-        this.metrics = metrics;
-        this.clock = clock;
-    }
 
     /**
      * The result of a run.
@@ -132,6 +119,7 @@ public final class InitializeCluster {
 
     /** One run. */
     private final class Work {
+        private final VaultSettings.Cluster cluster = settings.home();
         private final Deadline deadline;
         private final boolean dryRun;
         private final List<String> done = new ArrayList<>();
@@ -182,12 +170,12 @@ public final class InitializeCluster {
             switch (next) {
                 case INITIALISE -> {
                     initialise(blank(found));
-                    setUp(active());
+                    setUp(await(Nodes.ACTIVE));
                 }
                 case KEYS_LOST -> {
                     wipe();
                     initialise(awaitBlank());
-                    setUp(active());
+                    setUp(await(Nodes.ACTIVE));
                 }
                 case SET_UP -> setUp(Optional.of(found));
                 case COMPARE -> {
@@ -246,18 +234,21 @@ public final class InitializeCluster {
             throw new IllegalStateException("no blank node in " + found);
         }
 
+        /** Wipes all sides except DR at the same time, so that no wiped node joins one that still has the data. */
         private void wipe() {
-            String said = ports.wipe().get();
+            String document = cluster.made().orElseThrow().wipeDocument();
+            List<Side> sides = settings.sides().stream().filter(side -> side != Side.DR).toList();
+            String said = Parallel.each(sides, side -> ports.commands().run(settings.cluster(side), document, WIPING))
+                    .stream()
+                    .flatMap(List::stream)
+                    .map(run -> run.instance() + " " + run.detail())
+                    .collect(Collectors.joining(", "));
             done.add("the nodes were wiped, because their keys were lost: " + said);
             LOG.warn("The nodes were wiped, because their keys were lost: {}", said);
         }
 
         private VaultClient awaitBlank() {
-            return deadline.within(SERVICE)
-                    .poll(POLL,
-                            () -> Optional.of(ports.finder().find(cluster, FINDING))
-                                    .filter(it -> nodes(it) == Nodes.BLANK))
-                    .map(this::blank)
+            return await(Nodes.BLANK).map(this::blank)
                     .orElseThrow(() -> new Failure.Retryable("wipe the nodes",
                             "they aren't all blank (501) after " + SERVICE.toSeconds() + " s",
                             "The next run tries again. Look at the output of the wipe document on the nodes"));
@@ -285,10 +276,10 @@ public final class InitializeCluster {
             ports.recoveryKeys().forEach(it -> it.put(value));
         }
 
-        private Optional<Finding> active() {
+        private Optional<Finding> await(Nodes wanted) {
             return deadline.within(SERVICE)
-                    .poll(POLL, () -> Optional.of(ports.finder().find(cluster, FINDING))
-                            .filter(it -> nodes(it) == Nodes.ACTIVE));
+                    .poll(POLL,
+                            () -> Optional.of(ports.finder().find(cluster, FINDING)).filter(it -> nodes(it) == wanted));
         }
 
         private void setUp(Optional<Finding> found) {
@@ -299,7 +290,7 @@ public final class InitializeCluster {
             }
             Optional<Secret> root = state.rootToken().filter(node::knows);
             if (root.isPresent()) {
-                List<String> written = parts.apply(node, root.get());
+                List<String> written = new ServerSetup(setup, settings, node, root.get()).apply();
                 if (!written.isEmpty()) {
                     done.add("written: " + String.join(", ", written));
                 }
@@ -331,7 +322,7 @@ public final class InitializeCluster {
 
         private List<Drift> compare(VaultClient node) {
             try (Login.Session session = ports.login().to(cluster, node, Intent.CONFIGURE)) {
-                List<Drift> drifts = parts.compare(node, session.token());
+                List<Drift> drifts = new ServerSetup(setup, settings, node, session.token()).compare();
                 drifts.forEach(it -> LOG.warn("{} differs from the setup: read {}, expected {}", it.name(), it.read(),
                         it.expected()));
                 return drifts;

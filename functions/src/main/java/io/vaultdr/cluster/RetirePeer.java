@@ -53,7 +53,7 @@ import java.util.function.Consumer;
  * change. One run removes at most one peer, and lets at most one leader step down.
  *
  * <p>
- * Raft doesn't let anybody choose the next leader. So a peer that must not lead can't vote for some seconds.
+ * Raft has no way to choose the next leader. So a peer that must not lead loses its vote for some seconds.
  */
 public final class RetirePeer {
     private static final Logger LOG = LoggerFactory.getLogger(RetirePeer.class);
@@ -127,7 +127,7 @@ public final class RetirePeer {
             if (world.raft() instanceof Raft.Blank) {
                 ports.login().check(cluster, Intent.RETIRE);
             }
-            work.raise();
+            work.throwFirstFailure();
             return work.report(world, decisions);
         }
         if (decisions.stream().anyMatch(RetirePeer::changesRaft) && work.lock.take()) {
@@ -148,7 +148,7 @@ public final class RetirePeer {
         Report report = work.report(world, decisions);
         LOG.info("Decided: {}, done: {}", report.decided(), report.done());
         publish(decisions, report);
-        work.raise();
+        work.throwFirstFailure();
         return report;
     }
 
@@ -171,7 +171,7 @@ public final class RetirePeer {
             work.change(new Decision.StandDown(leader, Rule.TOLERABLE, aside));
         }
         work.lock.release();
-        work.raise();
+        work.throwFirstFailure();
     }
 
     private void publish(List<Decision> decisions, Report report) {
@@ -214,9 +214,9 @@ public final class RetirePeer {
                     List.copyOf(problems));
         }
 
-        void raise() {
-            for (Failure failure : failures) {
-                throw failure;
+        void throwFirstFailure() {
+            if (!failures.isEmpty()) {
+                throw failures.getFirst();
             }
         }
 
@@ -299,7 +299,7 @@ public final class RetirePeer {
             return attempt(decision.rule() + " " + decision.node(), () -> {
                 if (decision instanceof Decision.StandDown leader) {
                     stoodDown = true;
-                    standBack(leader.early());
+                    demote(leader.early());
                     try {
                         standDown(leader);
                     } finally {
@@ -315,13 +315,13 @@ public final class RetirePeer {
         }
 
         /** Keeps peers from voting, so that none of them is elected. */
-        private void standBack(List<String> early) {
+        private void demote(List<String> early) {
             if (early.isEmpty()) {
                 return;
             }
             VaultClient active = ports.finder().require(cluster, FINDING);
             List<String> aside = active.autopilotState(session.at(active).token()).nonVoters();
-            early.stream().filter(it -> !aside.contains(it)).forEach(it -> suffrage("demote", it));
+            early.stream().filter(it -> !aside.contains(it)).forEach(it -> changeVote("demote", it));
             if (deadline.within(AUTOPILOT).poll(POLL, () -> voting(early, false)).isEmpty()) {
                 early.forEach(this::promote);
                 throw new Failure.Retryable("keep " + early + " from leading before the older nodes are gone",
@@ -332,12 +332,12 @@ public final class RetirePeer {
 
         private void promote(String node) {
             if (promoted.add(node)) {
-                suffrage("promote", node);
+                changeVote("promote", node);
             }
         }
 
-        private void suffrage(String change, String node) {
-            asked(session -> session.node()
+        private void changeVote(String change, String node) {
+            callLeader(session -> session.node()
                     .write(session.token(), "sys/storage/raft/" + change, Map.of("server_id", node)));
         }
 
@@ -351,15 +351,13 @@ public final class RetirePeer {
         }
 
         private void standDown(Decision decision) {
-            asked(session -> session.node().stepDown(session.token()));
+            callLeader(session -> session.node().stepDown(session.token()));
             did("%s led and has stepped down (%s)", decision);
             // A new leader needs some seconds until it has heard from all the others.
-            Optional<Boolean> settled = deadline.within(ELECTION)
-                    .poll(POLL,
-                            () -> Optional.of(led(decision.node()))
-                                    .filter(Led.BY_ANOTHER_AND_SETTLED::equals)
-                                    .map(_ -> true));
-            if (settled.isEmpty() && led(decision.node()) == Led.NOT_BY_ANOTHER) {
+            Optional<List<Peer>> settled = deadline.within(ELECTION)
+                    .poll(POLL, () -> ledByAnother(decision.node())
+                            .filter(peers -> peers.stream().filter(Peer::voter).allMatch(Peer::healthy)));
+            if (settled.isEmpty() && ledByAnother(decision.node()).isEmpty()) {
                 throw new Failure.Retryable("let " + decision.node() + " step down",
                         "no other node leads after " + ELECTION.toSeconds() + " s",
                         "The next run tries again within a minute. Check whether the other voters are healthy");
@@ -367,18 +365,14 @@ public final class RetirePeer {
         }
 
         private void remove(Decision decision) {
-            asked(session -> session.node().removePeer(session.token(), decision.node()));
+            callLeader(session -> session.node().removePeer(session.token(), decision.node()));
             did("peer %s is removed (%s)", decision);
-            if (decision.page()) {
-                page(decision,
-                        "it was held for more than " + made.holdLimit().toMinutes()
-                                + " min, so its peer is removed now. The cluster still has a quorum, but "
-                                + "can't lose another node.");
-            }
+            pageIfDue(decision, "it was held for more than " + made.holdLimit().toMinutes()
+                    + " min, so its peer is removed now. The cluster still has a quorum, but can't lose another node.");
         }
 
         /** Calls the active node. If there is no answer, the next reading shows whether it worked. */
-        private void asked(Consumer<Login.Session> call) {
+        private void callLeader(Consumer<Login.Session> call) {
             try {
                 call.accept(session.at(ports.finder().require(cluster, FINDING)));
             } catch (Failure.OutcomeUnknown e) {
@@ -391,13 +385,12 @@ public final class RetirePeer {
             attempt(decision.rule() + " " + decision.node(), () -> {
                 switch (decision) {
                     // The next run does this.
-                    case Decision.StandDown(String node, _, _) -> keep(world, node);
+                    case Decision.StandDown _,Decision.Remove _ -> keep(world, decision.node());
                     case Decision.Promote(String node, _) -> {
                         if (lock.held()) {
                             promote(node);
                         }
                     }
-                    case Decision.Remove(String node, _, _) -> keep(world, node);
                     case Decision.HoldTermination(String node, Rule rule, _) -> {
                         ports.group().heartbeat(made.terminationHook(), node);
                         pageIfDue(decision, explained(rule, world));
@@ -421,26 +414,19 @@ public final class RetirePeer {
         }
 
         private void keep(World world, String node) {
-            if (world.instances()
-                    .stream()
-                    .filter(it -> it.lifecycle() == Lifecycle.TERMINATING)
-                    .anyMatch(it -> it.id().equals(node))) {
+            if (FaultTolerance.terminating(world).stream().anyMatch(it -> it.id().equals(node))) {
                 ports.group().heartbeat(made.terminationHook(), node);
             }
         }
 
         private void pageIfDue(Decision decision, String text) {
             if (decision.page()) {
-                page(decision, text);
+                String subject = settings.vault() + ": " + side + " node " + decision.node() + ": "
+                        + decision.rule().words();
+                ports.pager()
+                        .page(new Pager.Page(subject,
+                                "Instance " + decision.node() + " in " + cluster.region() + ": " + text, "peers-held"));
             }
-        }
-
-        private void page(Decision decision, String text) {
-            ports.pager()
-                    .page(new Pager.Page(
-                            settings.vault() + ": " + side + " node " + decision.node() + ": "
-                                    + decision.rule().words(),
-                            "Instance " + decision.node() + " in " + cluster.region() + ": " + text, "peers-held"));
         }
 
         private void did(String sentence, Decision decision) {
@@ -485,27 +471,18 @@ public final class RetirePeer {
         };
     }
 
-    private enum Led {
-        NOT_BY_ANOTHER, BY_ANOTHER, BY_ANOTHER_AND_SETTLED
-    }
-
-    /** Whether another node leads since {@code former} stepped down. */
-    private Led led(String former) {
-        if (!(ports.finder().find(cluster, FINDING) instanceof Finding.Active active)) {
-            return Led.NOT_BY_ANOTHER;
+    /** The peers, if another node leads since {@code former} stepped down. */
+    private Optional<List<Peer>> ledByAnother(String former) {
+        if (!(ports.finder().find(cluster, FINDING) instanceof Finding.Active(VaultClient node, _))) {
+            return Optional.empty();
         }
         try {
-            List<Peer> peers = peers(active.node(), active.node().raftConfiguration(session.at(active.node()).token()));
-            if (peers.stream().noneMatch(it -> it.leader() && !it.id().equals(former))) {
-                return Led.NOT_BY_ANOTHER;
-            }
-            return peers.stream().filter(Peer::voter).allMatch(Peer::healthy)
-                    ? Led.BY_ANOTHER_AND_SETTLED
-                    : Led.BY_ANOTHER;
+            return Optional.of(peers(node, node.raftConfiguration(session.at(node).token())))
+                    .filter(peers -> peers.stream().anyMatch(it -> it.leader() && !it.id().equals(former)));
         } catch (Failure e) {
             // Calls fail while there is no leader.
             LOG.info("There is no new leader yet: {}", e.getMessage());
-            return Led.NOT_BY_ANOTHER;
+            return Optional.empty();
         }
     }
 

@@ -15,15 +15,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
  * Writes what {@link VaultSetup} describes to a server, or compares it with what is there. Writing it twice changes
  * nothing.
  */
-final class ServerSetup {
-    private final List<Part> parts = new ArrayList<>();
-
+record ServerSetup(VaultSetup setup, VaultSettings vault, VaultClient node, Secret token) {
     /**
      * One part of the setup, such as a policy.
      *
@@ -32,15 +32,7 @@ final class ServerSetup {
      * @param read reads what it is, in the same words; empty if it doesn't exist
      * @param write writes it; empty if only the server's configuration file can change it
      */
-    private record Part(String name, String expected, Read read, Optional<Write> write) {}
-
-    private interface Read {
-        Optional<String> of(VaultClient node, Secret token);
-    }
-
-    private interface Write {
-        void to(VaultClient node, Secret token);
-    }
+    private record Part(String name, String expected, Supplier<Optional<String>> read, Optional<Runnable> write) {}
 
     /**
      * A part that differs from the setup.
@@ -49,28 +41,27 @@ final class ServerSetup {
      */
     record Drift(String name, String read, String expected) {}
 
-    ServerSetup(VaultSetup setup, VaultSettings vault) {
-        Edition edition = vault.edition();
+    private List<Part> parts() {
         VaultSettings.Made made = vault.home().made().orElseThrow();
-        audit(edition, "vault-dr-file", made.auditFile());
-        audit(edition, "vault-dr-stdout", "stdout");
-        mount();
-        authMethod();
+        List<Part> parts = new ArrayList<>(List.of(audit("vault-dr-file", made.auditFile()),
+                audit("vault-dr-stdout", "stdout"), mount(), authMethod(), lockout()));
         for (Intent intent : setup.intents()) {
-            policy(setup.policy(intent));
-            role(VaultSetup.role(intent));
+            VaultSetup.Role role = VaultSetup.role(intent);
+            parts.add(policy(setup.policy(intent)));
+            parts.add(values("role " + role.path(), role.path(), role.values()));
         }
         Map<String, Object> autopilot = VaultSetup.autopilot(made.nodes());
         // Autopilot would also remove a region that is only cut off.
         autopilot.put(VaultSetup.CLEAN_UP, vault.activeActive().isEmpty());
-        autopilot(autopilot);
+        parts.add(values("autopilot", VaultSetup.AUTOPILOT, autopilot));
+        return parts;
     }
 
     /** The parts that differ from the setup. */
-    List<Drift> compare(VaultClient node, Secret token) {
+    List<Drift> compare() {
         List<Drift> drifts = new ArrayList<>();
-        for (Part part : parts) {
-            String read = part.read().of(node, token).orElse("missing");
+        for (Part part : parts()) {
+            String read = part.read().get().orElse("missing");
             if (!read.equals(part.expected())) {
                 drifts.add(new Drift(part.name(), read, part.expected()));
             }
@@ -79,11 +70,11 @@ final class ServerSetup {
     }
 
     /** Writes the parts that differ. Returns their names. */
-    List<String> apply(VaultClient node, Secret token) {
+    List<String> apply() {
         List<String> written = new ArrayList<>();
-        for (Part part : parts) {
-            if (part.write().isPresent() && !part.read().of(node, token).equals(Optional.of(part.expected()))) {
-                part.write().get().to(node, token);
+        for (Part part : parts()) {
+            if (part.write().isPresent() && !part.read().get().equals(Optional.of(part.expected()))) {
+                part.write().get().run();
                 written.add(part.name());
             }
         }
@@ -94,13 +85,11 @@ final class ServerSetup {
      * OpenBao only takes audit devices from its configuration file, which the node writes. A server that can't open any
      * of its devices doesn't start, so one of them writes to stdout, which works on every machine.
      */
-    private void audit(Edition edition, String name, String file) {
-        parts.add(new Part("audit device " + name, "file " + file,
-                (node, token) -> audited(node.auditDevices(token), file),
-                edition == Edition.OPENBAO
+    private Part audit(String name, String file) {
+        return new Part("audit device " + name, "file " + file, () -> audited(node.auditDevices(token), file),
+                vault.edition() == Edition.OPENBAO
                         ? Optional.empty()
-                        : Optional.of((node, token) -> node.write(token, "sys/audit/" + name,
-                                Map.of("type", "file", "options", Map.of("file_path", file))))));
+                        : writes("sys/audit/" + name, Map.of("type", "file", "options", Map.of("file_path", file))));
     }
 
     private static Optional<String> audited(Map<String, AuditDevice> devices, String file) {
@@ -115,73 +104,56 @@ final class ServerSetup {
                 : Optional.of("file " + String.join(", ", files));
     }
 
-    private void mount() {
-        parts.add(new Part("mount " + VaultSetup.MOUNT, "kv version 2",
-                (node, token) -> Optional.of(node.read(token, "sys/mounts").path(VaultSetup.MOUNT + "/"))
-                        .filter(JsonNode::isObject)
-                        .map(it -> it.path("type").asText() + " version "
-                                + it.path("options").path("version").asText()),
-                Optional.of((node, token) -> node.write(token, "sys/mounts/" + VaultSetup.MOUNT,
-                        Map.of("type", "kv", "options", Map.of("version", "2"))))));
+    private Part mount() {
+        return new Part("mount " + VaultSetup.MOUNT, "kv version 2",
+                () -> mounted("sys/mounts", VaultSetup.MOUNT)
+                        .map(it -> it.path("type").asText() + " version " + it.at("/options/version").asText()),
+                writes("sys/mounts/" + VaultSetup.MOUNT, Map.of("type", "kv", "options", Map.of("version", "2"))));
     }
 
-    private void authMethod() {
-        String path = "sys/auth/" + Login.MOUNT;
-        parts.add(new Part("auth method " + Login.MOUNT, "approle",
-                (node, token) -> mounted(node, token).map(it -> it.path("type").asText()),
-                Optional.of((node, token) -> node.write(token, path, Map.of("type", "approle")))));
-        parts.add(new Part("lockout of " + Login.MOUNT, "disabled", (node, token) -> mounted(node, token).map(
+    private Part authMethod() {
+        return new Part("auth method " + Login.MOUNT, "approle",
+                () -> mounted("sys/auth", Login.MOUNT).map(it -> it.path("type").asText()),
+                writes("sys/auth/" + Login.MOUNT, Map.of("type", "approle")));
+    }
+
+    private Part lockout() {
+        return new Part("lockout of " + Login.MOUNT, "disabled", () -> mounted("sys/auth", Login.MOUNT).map(
                 it -> it.at("/config/user_lockout_config/user_lockout_disable").asBoolean() ? "disabled" : "enabled"),
-                Optional.of((node, token) -> node.write(token, path + "/tune", VaultSetup.UNLOCKED))));
+                writes("sys/auth/" + Login.MOUNT + "/tune", VaultSetup.UNLOCKED));
     }
 
-    private static Optional<JsonNode> mounted(VaultClient node, Secret token) {
-        return Optional.of(node.read(token, "sys/auth").path(Login.MOUNT + "/")).filter(JsonNode::isObject);
+    private Optional<JsonNode> mounted(String table, String mount) {
+        return Optional.of(node.read(token, table).path(mount + "/")).filter(JsonNode::isObject);
     }
 
-    private void policy(VaultSetup.Policy policy) {
+    private Part policy(VaultSetup.Policy policy) {
         String path = "sys/policies/acl/" + policy.name();
         String same = "the rules that ./vault-dr setup prints";
-        parts.add(new Part("policy " + policy.name(), same,
-                (node, token) -> node.find(token, path)
-                        .map(it -> it.path("policy").asText())
-                        .map(it -> it.equals(policy.rules()) ? same : "other rules"),
-                Optional.of((node, token) -> node.write(token, path, Map.of("policy", policy.rules())))));
-    }
-
-    private void role(VaultSetup.Role role) {
-        parts.add(values("role " + role.path(), role.path(), role.values()));
-    }
-
-    private void autopilot(Map<String, Object> settings) {
-        parts.add(values("autopilot", VaultSetup.AUTOPILOT, settings));
+        return new Part("policy " + policy.name(), same,
+                () -> node.find(token, path)
+                        .map(it -> it.path("policy").asText().equals(policy.rules()) ? same : "other rules"),
+                writes(path, Map.of("policy", policy.rules())));
     }
 
     /** Only the values in {@code values} are compared. */
-    private static Part values(String name, String path, Map<String, Object> values) {
-        return new Part(name, words(values),
-                (node, token) -> node.find(token, path)
-                        .map(it -> values.keySet()
-                                .stream()
-                                .map(key -> key + "=" + word(it.path(key)))
-                                .collect(Collectors.joining(", "))),
-                Optional.of((node, token) -> node.write(token, path, values)));
+    private Part values(String name, String path, Map<String, Object> values) {
+        return new Part(name, words(values, key -> String.valueOf(values.get(key))),
+                () -> node.find(token, path).map(it -> words(values, key -> word(it.path(key)))), writes(path, values));
     }
 
-    private static String words(Map<String, Object> values) {
-        return values.entrySet()
-                .stream()
-                .map(it -> it.getKey() + "=" + it.getValue())
-                .collect(Collectors.joining(", "));
+    private Optional<Runnable> writes(String path, Map<String, ?> body) {
+        return Optional.of(() -> node.write(token, path, body));
+    }
+
+    private static String words(Map<String, Object> keys, Function<String, ?> value) {
+        return keys.keySet().stream().map(key -> key + "=" + value.apply(key)).collect(Collectors.joining(", "));
     }
 
     /** The server returns some texts as a list with one element. */
     private static String word(JsonNode value) {
-        if (!value.isArray()) {
-            return value.asText();
-        }
-        List<String> texts = new ArrayList<>();
-        value.forEach(it -> texts.add(it.asText()));
-        return String.join(",", texts);
+        return value.isArray()
+                ? value.valueStream().map(JsonNode::asText).collect(Collectors.joining(","))
+                : value.asText();
     }
 }

@@ -9,10 +9,8 @@ import java.util.Optional;
  * a call fails.
  */
 public interface StoredSecret {
-    /** Its region. */
     String region();
 
-    /** Its value, if it has one. */
     Optional<Secret> value();
 
     /** Makes {@code value} the current one. */

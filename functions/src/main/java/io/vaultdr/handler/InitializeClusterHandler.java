@@ -31,8 +31,7 @@ public final class InitializeClusterHandler extends FunctionHandler {
         InitializeCluster cluster = new InitializeCluster(vault,
                 new VaultSetup(recover, true, Optional.empty(), made.breakGlass()),
                 new InitializeCluster.Ports(adapters.leaders(), adapters.vaultClients(), adapters.login(),
-                        () -> adapters.nodeCommands().wipe(vault, made.wipeDocument()),
-                        adapters.secret(adapters.region(), made.initialisation()),
+                        adapters.nodeCommands(), adapters.secret(adapters.region(), made.initialisation()),
                         vault.sides()
                                 .stream()
                                 .map(vault::cluster)

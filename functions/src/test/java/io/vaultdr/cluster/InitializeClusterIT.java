@@ -15,6 +15,7 @@ import io.vaultdr.cluster.Initialisation.Phase;
 import io.vaultdr.cluster.InitializeCluster.Report;
 import io.vaultdr.failover.TestVault;
 import io.vaultdr.model.Failure;
+import io.vaultdr.promotion.NodeCommands;
 import io.vaultdr.runtime.Deadline;
 import io.vaultdr.runtime.Json;
 import io.vaultdr.runtime.VaultMetrics.Measure;
@@ -160,11 +161,11 @@ class InitializeClusterIT {
         wipe();
     }
 
-    private String wipe() {
+    private List<NodeCommands.Run> wipe() {
         wiped++;
         servers.nodes().forEach(BaoServer::wipe);
         servers.nodes().forEach(BaoServer::start);
-        return "i-1 Success";
+        return List.of(new NodeCommands.Run("i-1", NodeCommands.Result.SUCCEEDED, "Success"));
     }
 
     @Test
@@ -447,7 +448,7 @@ class InitializeClusterIT {
         VaultSettings vault = Clusters.vault(home());
         return new InitializeCluster(vault, setup,
                 new InitializeCluster.Ports(new LeaderFinder(clients), clients, Login.by(aws.secretsManager(HOME)),
-                        this::wipe, secret(HOME, STATE, fuse),
+                        (_, _, _) -> wipe(), secret(HOME, STATE, fuse),
                         List.of(secret(HOME, KEYS, fuse), secret(DR, KEYS, fuse)),
                         List.of(logins(HOME, fuse), logins(DR, fuse)), pages),
                 published::addAll, Clock.offset(Clock.systemUTC(), later));

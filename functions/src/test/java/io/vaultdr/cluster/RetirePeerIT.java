@@ -48,7 +48,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 
-/** Four real voters, with the policy that deployments have, and a group that does as it is told. */
+/** Four real voters, with the policy that deployments have, and a group that records its calls. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RetirePeerIT {
     private static final Clock CLOCK = Clock.systemUTC();
@@ -65,7 +65,7 @@ class RetirePeerIT {
     static final class Group implements NodeGroup {
         final Map<String, Lifecycle> instances = new LinkedHashMap<>();
         final Map<String, Instant> since = new HashMap<>();
-        private final List<String> told = new ArrayList<>();
+        private final List<String> calls = new ArrayList<>();
 
         @Override
         public Seen read() {
@@ -83,12 +83,12 @@ class RetirePeerIT {
 
         @Override
         public void heartbeat(String hook, String instance) {
-            told.add(hook + " holds " + instance);
+            calls.add(hook + " holds " + instance);
         }
 
         @Override
         public void complete(String hook, String instance, boolean goOn) {
-            told.add(hook + (goOn ? " lets " : " gives up ") + instance);
+            calls.add(hook + (goOn ? " lets " : " gives up ") + instance);
             instances.put(instance, goOn ? Lifecycle.LEAVING : Lifecycle.TERMINATING);
         }
     }
@@ -163,7 +163,7 @@ class RetirePeerIT {
         assertEquals(List.of(leader + " led and has stepped down (TOLERABLE)",
                 "peer " + leader + " is removed (TOLERABLE)", "instance " + leader + " may be terminated (NO_PEER)"),
                 report.done());
-        assertEquals(List.of("terminate lets " + leader), group.told);
+        assertEquals(List.of("terminate lets " + leader), group.calls);
         assertEquals(3, voters());
         assertEquals(OptionalInt.of(1), report.tolerance());
         assertEquals(List.of(), pages.subjects());
@@ -172,11 +172,11 @@ class RetirePeerIT {
         Report again = run(Optional.empty(), () -> false, false);
 
         assertEquals(List.of(), again.done());
-        assertEquals(1, group.told.size(), "nothing is done twice");
+        assertEquals(1, group.calls.size(), "nothing is done twice");
     }
 
     @Test
-    void tooManyAreHeldAndPeopleAreTold() {
+    void tooManyAreHeldAndPeopleArePaged() {
         List<String> standbys = servers.standbys().stream().map(it -> it.spec().id()).toList();
         group.instances.put(standbys.get(0), Lifecycle.TERMINATING);
         group.instances.put(standbys.get(1), Lifecycle.TERMINATING);
@@ -186,8 +186,8 @@ class RetirePeerIT {
         // The first cost nothing; the second one would leave two, who may lose nobody.
         assertEquals(3, voters());
         assertEquals(Rule.INTOLERABLE, first.decided().get(standbys.get(1)));
-        assertTrue(group.told.contains("terminate lets " + standbys.get(0)), group.told::toString);
-        assertTrue(group.told.contains("terminate holds " + standbys.get(1)), group.told::toString);
+        assertTrue(group.calls.contains("terminate lets " + standbys.get(0)), group.calls::toString);
+        assertTrue(group.calls.contains("terminate holds " + standbys.get(1)), group.calls::toString);
 
         run(Optional.of(standbys.get(1)), () -> false, false);
 
@@ -218,7 +218,7 @@ class RetirePeerIT {
 
         assertEquals(List.of("peer " + gone.spec().id() + " is removed (REPLACED)"), report.done());
         assertEquals(3, voters());
-        assertEquals(List.of(), group.told);
+        assertEquals(List.of(), group.calls);
     }
 
     @Test
@@ -230,7 +230,7 @@ class RetirePeerIT {
         Report report = run(Optional.empty(), () -> false, false);
 
         assertEquals(Map.of(id, Rule.VOTES, "i-boots", Rule.JOINING), report.decided());
-        assertEquals(List.of("launch lets " + id, "launch holds i-boots"), group.told);
+        assertEquals(List.of("launch lets " + id, "launch holds i-boots"), group.calls);
     }
 
     @Test
@@ -264,7 +264,7 @@ class RetirePeerIT {
 
         assertEquals(Map.of(leader, Rule.TOLERABLE), report.decided());
         assertEquals(List.of(), report.done());
-        assertEquals(List.of(), group.told);
+        assertEquals(List.of(), group.calls);
         assertEquals(4, voters());
         assertEquals(leader, servers.leader().spec().id());
         assertEquals(List.of(), published);
@@ -281,7 +281,7 @@ class RetirePeerIT {
                 Deadline.of(CLOCK, () -> 60_000, Duration.ZERO));
 
         assertEquals(Map.of("i-1", Rule.UNSEEN), report.decided());
-        assertEquals(List.of("terminate holds i-1"), group.told);
+        assertEquals(List.of("terminate holds i-1"), group.calls);
         assertEquals(OptionalInt.of(0), report.tolerance());
         assertTrue(report.problems().getFirst().contains("GET sys/health on http://127.0.0.1:9: "), report::toString);
         assertEquals(1, pages.all().size());
@@ -298,7 +298,7 @@ class RetirePeerIT {
 
         assertEquals(Map.of("i-1", Rule.BLANK, "i-2", Rule.BLANK), report.decided());
         assertFalse(report.tolerance().isPresent());
-        assertEquals(List.of("launch lets i-2", "terminate lets i-1"), group.told);
+        assertEquals(List.of("launch lets i-2", "terminate lets i-1"), group.calls);
     }
 
     @Test
@@ -312,7 +312,7 @@ class RetirePeerIT {
         assertThrows(Failure.Terminal.class,
                 () -> peers.run(Optional.empty(), false, Deadline.of(CLOCK, () -> 60_000, Duration.ZERO)));
 
-        assertEquals(List.of("terminate holds n1"), group.told);
+        assertEquals(List.of("terminate holds n1"), group.calls);
         assertEquals(4, voters());
     }
 
