@@ -28,8 +28,7 @@ public final class ProveSnapshotHandler extends FunctionHandler {
                 (detail, call) -> run(host, log).run(detail.request(call.event().getDetailType()),
                         call.context().getAwsRequestId(), call.deadline()),
                 _ -> host.checks(Intent.PROVE))
-                .dryRun(host.adapters().metrics(), call -> run(host, log).run(new ProofRequest.DryRun(),
-                        call.context().getAwsRequestId(), call.deadline()));
+                .dryRun(host.adapters().metrics(), call -> run(host, log).dryRun(call.deadline()));
     }
 
     /** One run, which calls {@code entered} with the name of each stage when that begins. */

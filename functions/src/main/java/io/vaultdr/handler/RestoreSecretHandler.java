@@ -24,7 +24,7 @@ public final class RestoreSecretHandler extends FunctionHandler {
         return new LambdaFunction<>(SecretRecovery.Request.class,
                 (request, call) -> recovery(host).recover(request, call.context().getAwsRequestId(), call.deadline()),
                 _ -> host.checks(Intent.RECOVER))
-                .dryRun(host.adapters().metrics(), call -> Map.of("outcome", recovery(host).rehearse(call.deadline())));
+                .dryRun(host.adapters().metrics(), call -> Map.of("outcome", recovery(host).dryRun(call.deadline())));
     }
 
     private static SecretRecovery recovery(RestoreHost host) {

@@ -30,12 +30,8 @@ public sealed interface ProofRequest {
      */
     record Asked(String id) implements ProofRequest {}
 
-    /** Everything except the restore. */
-    record DryRun() implements ProofRequest {}
-
     /** The detail of an event. S3 names an object, a person names a snapshot, a schedule names nothing. */
     record Detail(Optional<String> snapshot, Optional<S3Object> object) {
-        /** An object in the bucket. */
         public record S3Object(String key) {}
 
         /**

@@ -30,7 +30,8 @@ import java.util.Optional;
  * writes the proof. If a run is stopped in the middle, its claim expires and the next run takes over. After three
  * stopped runs, the proof says so.
  */
-public final class ProofRun {
+public record ProofRun(VaultId vault, ProofSettings settings, SnapshotStore store, Proofs proofs, ProofClaims claims,
+        Prover prover, VaultMetrics metrics, Sizes sizes) {
     private static final Logger LOG = LoggerFactory.getLogger(ProofRun.class);
 
     /** How many snapshots a sweep looks at: two days of an hourly schedule. */
@@ -38,15 +39,6 @@ public final class ProofRun {
 
     /** A claim is longer than its run by this much, so that no other run begins while this one cleans up. */
     private static final Duration AFTERWARDS = Duration.ofSeconds(30);
-
-    private final VaultId vault;
-    private final ProofSettings settings;
-    private final SnapshotStore store;
-    private final Proofs proofs;
-    private final ProofClaims claims;
-    private final Prover prover;
-    private final VaultMetrics metrics;
-    private final Sizes sizes;
 
     /**
      * The size of the function.
@@ -56,19 +48,6 @@ public final class ProofRun {
      * @param scratchBytes its scratch space
      */
     public record Sizes(long memoryBytes, long ownBytes, long scratchBytes) {}
-
-    /** Proves snapshots of {@code store}. */
-    public ProofRun(VaultId vault, ProofSettings settings, SnapshotStore store, Proofs proofs, ProofClaims claims,
-            Prover prover, VaultMetrics metrics, Sizes sizes) {
-        this.vault = vault;
-        this.settings = settings;
-        this.store = store;
-        this.proofs = proofs;
-        this.claims = claims;
-        this.prover = prover;
-        this.metrics = metrics;
-        this.sizes = sizes;
-    }
 
     /**
      * The result of a run, for the log and the caller.
@@ -94,11 +73,9 @@ public final class ProofRun {
      *
      * @param by names the run, for people
      * @throws Failure where a bucket or Secrets Manager doesn't answer; nothing was decided then
-     * @throws IsolatedRestore.RestoreException from a dry run that found something
      */
     public Report run(ProofRequest request, String by, Deadline deadline) {
         return switch (request) {
-            case ProofRequest.DryRun() -> rehearse(deadline);
             case ProofRequest.Asked(String id) -> prove(id, true, by, deadline);
             case ProofRequest.Arrived(String id) -> prove(id, false, by, deadline);
             case ProofRequest.Sweep() ->
@@ -106,8 +83,9 @@ public final class ProofRun {
         };
     }
 
-    private Report rehearse(Deadline deadline) {
-        String outcome = prover.rehearse(store.newest(1).stream().findFirst(), deadline);
+    /** Does everything except the restore. Throws {@link IsolatedRestore.RestoreException} if it finds a problem. */
+    public Report dryRun(Deadline deadline) {
+        String outcome = prover.isolated().dryRun(deadline);
         LOG.info("The dry run of programs, key and blank server: {}", outcome);
         return Report.of(outcome, "");
     }
@@ -155,7 +133,7 @@ public final class ProofRun {
                 scratch = all.peakScratchBytes();
             }
             proofs.write(made);
-            published(made, scratch);
+            publish(made, scratch);
             if (made.proven()) {
                 RestoreEffects.sentences(snapshot.get(), made.effects())
                         .forEach(effect -> LOG.info("A restore of {}: {}", id, effect));
@@ -173,7 +151,7 @@ public final class ProofRun {
                 deadline.clock().instant(), settings.bucket().region(), Proof.ATTEMPTS);
     }
 
-    private void published(Proof proof, long scratch) {
+    private void publish(Proof proof, long scratch) {
         if (proof.proven()) {
             LOG.info("Snapshot {} is proven; administrators get in by {}. {}", proof.id(),
                     proof.wayIn().map(Enum::name).orElse("UNKNOWN"), proof.detail().orElse(""));

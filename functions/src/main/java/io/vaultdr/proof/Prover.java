@@ -40,8 +40,11 @@ import java.util.stream.Stream;
  * work, the canary must have the manifest's nonce, and the Raft index must be at least the manifest's. Afterwards the
  * content is counted, so that retention notices if data disappears, and a test shows whether people could log in as
  * administrators.
+ *
+ * @param versions the versions of this function, of Java and so on, for the proof
  */
-public final class Prover {
+public record Prover(VaultId vault, ProofSettings settings, IsolatedRestore isolated, Login login,
+        Map<String, String> versions) {
     private static final Logger LOG = LoggerFactory.getLogger(Prover.class);
 
     /** Counting keys takes a call for each folder, so it has a limit. */
@@ -54,24 +57,6 @@ public final class Prover {
 
     /** A restored engine answers 400 for a moment after its node became active. */
     private static final Duration READY = Duration.ofSeconds(10);
-
-    private final VaultId vault;
-    private final ProofSettings settings;
-    private final IsolatedRestore isolated;
-    private final Login login;
-    private final Map<String, String> versions;
-
-    /**
-     * @param versions the versions of this function, of Java and so on, for the proof
-     */
-    public Prover(VaultId vault, ProofSettings settings, IsolatedRestore isolated, Login login,
-            Map<String, String> versions) {
-        this.vault = vault;
-        this.settings = settings;
-        this.isolated = isolated;
-        this.login = login;
-        this.versions = versions;
-    }
 
     private record ReadBack(String clusterId, long index, Optional<RestoreEffects> effects, Optional<Counts> counts,
             WayIn wayIn) {}
@@ -97,12 +82,10 @@ public final class Prover {
         try {
             read = Optional.of(
                     isolated.use(snapshot, deadline, progress, node -> readBack(node, snapshot, deadline, progress)));
+            detail = lacking(snapshot);
         } catch (IsolatedRestore.RestoreException e) {
             reason = Optional.of(e.reason());
             detail = Optional.of(e.detail());
-        }
-        if (reason.isEmpty()) {
-            detail = lacking(snapshot);
         }
         Map<String, String> all = new TreeMap<>(versions);
         all.put("serverSha256", settings.server().sha256());
@@ -124,11 +107,6 @@ public final class Prover {
         return lacking.isEmpty() ? Optional.empty() : Optional.of("The DR side isn't ready for it. " + lacking);
     }
 
-    /** A dry run: reads the newest manifest and starts a blank server. */
-    public String rehearse(Optional<Manifest> newest, Deadline deadline) {
-        return isolated.rehearse(newest, deadline, isolated.progress(deadline));
-    }
-
     private ReadBack readBack(VaultClient node, Manifest snapshot, Deadline deadline,
             IsolatedRestore.Progress progress) {
         progress.enter("read back");
@@ -141,7 +119,7 @@ public final class Prover {
                         "the restored server's index is %d, the manifest's %d".formatted(index, snapshot.index()));
             }
             progress.enter("count");
-            // Before the rest: what has run out since the snapshot was taken is on its way out of the copy.
+            // First, because the restored server is already removing leases that expired since the snapshot.
             Optional<RestoreEffects> effects = counted("does outside the cluster",
                     () -> EffectsCount.of(node, token, deadline.within(COUNTING)));
             Optional<Counts> counts = counted("holds", () -> counts(node, token, deadline.within(COUNTING)));
@@ -201,10 +179,10 @@ public final class Prover {
 
     /** A proof is valid without this too: applications don't need an administrator. */
     private static WayIn wayIn(VaultClient node, Secret token, Manifest snapshot) {
-        boolean login = Optional.ofNullable(snapshot.needs().login().get(Login.Intent.BREAK_GLASS.toString()))
+        boolean breakGlass = Optional.ofNullable(snapshot.needs().login().get(Login.Intent.BREAK_GLASS.toString()))
                 .filter(accessor -> knows(node, token, accessor))
                 .isPresent();
-        if (login
+        if (breakGlass
                 && (makesRoot(node, token, "sys/generate-root-token") || makesRoot(node, token, "sys/generate-root"))) {
             return WayIn.LOGIN;
         }

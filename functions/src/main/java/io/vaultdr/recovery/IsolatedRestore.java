@@ -54,7 +54,7 @@ import java.util.function.Supplier;
  * cluster id.
  * </ol>
  */
-public final class IsolatedRestore {
+public record IsolatedRestore(ProofSettings settings, Ports ports, Limits limits) {
     private static final Logger LOG = LoggerFactory.getLogger(IsolatedRestore.class);
     private static final Duration POLL = Duration.ofMillis(100);
 
@@ -63,10 +63,6 @@ public final class IsolatedRestore {
 
     /** Bytes per second that every machine can restore; measured ones are ten times faster. */
     private static final long SLOWEST = 10L << 20;
-
-    private final ProofSettings settings;
-    private final Ports ports;
-    private final Limits limits;
 
     /**
      * What it needs from others.
@@ -90,13 +86,6 @@ public final class IsolatedRestore {
     public record Limits(Path directory, long memoryBytes, long scratchBytes, Map<String, String> environment,
             Duration patience) {}
 
-    /** Restores as {@code settings} say. */
-    public IsolatedRestore(ProofSettings settings, Ports ports, Limits limits) {
-        this.settings = settings;
-        this.ports = ports;
-        this.limits = limits;
-    }
-
     /** The reason why a restore failed. It is an expected result, so it has no stack trace. */
     public static final class RestoreException extends RuntimeException {
         private final Reason reason;
@@ -113,7 +102,6 @@ public final class IsolatedRestore {
             return reason;
         }
 
-        /** The sentence. */
         public String detail() {
             return String.valueOf(getMessage());
         }
@@ -176,7 +164,7 @@ public final class IsolatedRestore {
         }
     }
 
-    /** The progress of a restore, for {@link #use} or {@link #rehearse}. */
+    /** The progress of a restore, for {@link #use}. */
     public Progress progress(Deadline deadline) {
         return new Progress(deadline, ports.entered());
     }
@@ -201,7 +189,7 @@ public final class IsolatedRestore {
                 progress.enter("settle");
                 settle(server, snapshot, blankId, deadline);
                 inTime(deadline, "before it was read back");
-                return asked(server, deadline, () -> use.apply(server.client()));
+                return callServer(server, deadline, () -> use.apply(server.client()));
             } finally {
                 progress.end();
                 progress.peakMemory = server.peakMemoryBytes();
@@ -219,10 +207,12 @@ public final class IsolatedRestore {
      *
      * @return {@code REHEARSED}; or {@code STEPPED_DOWN} if the vault's stage has no proofs any more
      */
-    public String rehearse(Optional<Manifest> newest, Deadline deadline, Progress progress) {
+    public String dryRun(Deadline deadline) {
+        Optional<Manifest> newest = ports.catalog().newest(1).stream().findFirst();
         if (newest.filter(snapshot -> !snapshot.provable()).isPresent()) {
             return Manifest.STEPPED_DOWN;
         }
+        Progress progress = progress(deadline);
         progress.enter("prepare");
         IsolatedServer.Spec spec = newest.isPresent() ? prepare(newest.get(), deadline) : spec();
         try (IsolatedServer server = started(spec, progress)) {
@@ -230,8 +220,6 @@ public final class IsolatedRestore {
             return "REHEARSED";
         } catch (UncheckedIOException e) {
             throw outOfScratch(e);
-        } finally {
-            progress.end();
         }
     }
 
@@ -265,7 +253,7 @@ public final class IsolatedRestore {
         if (seal.keyId().isPresent()) {
             options = staticKey(seal.key(), seal.keyId().get());
         } else {
-            usable(seal.key());
+            requireUsable(seal.key());
             options = Map.of("kms_key_id", seal.key(), "region", ports.catalog().region());
         }
         Path binary = program(settings.server(), "prove.server", Reason.BINARY_MISSING);
@@ -273,14 +261,14 @@ public final class IsolatedRestore {
                 .map(it -> new IsolatedServer.Plugin(program(it, "prove.sealPlugin", Reason.PLUGIN_MISSING),
                         it.sha256()));
         settings.plugins()
-                .forEach((file, it) -> named(file, program(it, "prove.plugins." + file, Reason.PLUGIN_MISSING)));
+                .forEach((file, it) -> link(file, program(it, "prove.plugins." + file, Reason.PLUGIN_MISSING)));
         Optional<Secret> licence = settings.licence().map(this::licence);
         return new IsolatedServer.Spec(limits.directory(), binary, seal.type(), options, plugin, licence,
                 limits.environment(), limits.memoryBytes(), limits.scratchBytes());
     }
 
     /** Links a plugin under the file name that the restored cluster uses. */
-    private void named(String file, Path program) {
+    private void link(String file, Path program) {
         try {
             Path link = program.resolveSibling(file);
             Files.deleteIfExists(link);
@@ -291,7 +279,7 @@ public final class IsolatedRestore {
         }
     }
 
-    private void usable(String key) {
+    private void requireUsable(String key) {
         String next = " Every snapshot under it is lost with it: cancel the deletion or enable the key"
                 + " now (docs/runbooks/seal-key.md)";
         switch (ports.sealKeys().state(key)) {
@@ -321,7 +309,7 @@ public final class IsolatedRestore {
                 return Map.of("current_key_id", id, "current_key", key.reveal().strip());
             }
         } catch (IllegalArgumentException e) {
-            // Said below, without what was read.
+            // Reported below, without the secret's value.
             LOG.debug("no base64");
         }
         throw new RestoreException(Reason.SEAL_KEY_WRONG, "the secret " + secret + " isn't 32 bytes in base64");
@@ -356,7 +344,7 @@ public final class IsolatedRestore {
                 health -> health.meaning() == NodeStatus.NOT_INITIALISED);
         progress.enter("initialise");
         // One share is enough: the server lives for a minute.
-        Secret root = asked(server, deadline, () -> client.initialize(1, 1).rootToken());
+        Secret root = callServer(server, deadline, () -> client.initialize(1, 1).rootToken());
         Health active = await(server, deadline, limits.patience(), "be active after it was initialised",
                 health -> health.meaning() == NodeStatus.ACTIVE);
         progress.version = active.version();
@@ -365,25 +353,21 @@ public final class IsolatedRestore {
 
     private void post(IsolatedServer server, Secret root, Manifest snapshot, Deadline deadline, Progress progress) {
         try (InputStream stored = stored(snapshot); CheckedArchive archive = new CheckedArchive(stored, snapshot)) {
-            CompletableFuture<RestoreAnswer> answer = new CompletableFuture<>();
-            Thread.ofVirtual().name("isolated restore").start(() -> {
-                try {
-                    answer.complete(server.client().restore(root, archive, snapshot.bytes(), deadline.left()));
-                } catch (RuntimeException e) {
-                    answer.completeExceptionally(e);
-                }
-            });
+            CompletableFuture<RestoreAnswer> answer = CompletableFuture.supplyAsync(
+                    () -> server.client().restore(root, archive, snapshot.bytes(), deadline.left()),
+                    Thread.ofVirtual().name("isolated restore")::start);
             Optional<RestoreAnswer> said = answered(server, archive, answer, snapshot, deadline);
             progress.sha256 = archive.sha256();
             if (archive.wrong().isPresent()) {
-                throw damaged(snapshot, archive.wrong().get());
+                throw new RestoreException(Reason.ARCHIVE_DAMAGED,
+                        snapshot.archiveKey() + ": " + archive.wrong().get());
             }
             if (archive.unreadable()) {
                 throw new Failure.Retryable("read " + snapshot.archiveKey(),
                         "it broke off after " + archive.given() + " bytes", "It is tried again");
             }
             switch (said.orElse(RestoreAnswer.VERIFIED)) {
-                // No answer at all: the cluster id tells whether it was taken.
+                // Without an answer, the cluster id shows whether the server took it.
                 case VERIFIED -> {}
                 case KEY_REFUSED -> throw new RestoreException(Reason.SEAL_KEY_WRONG,
                         "the configured seal key doesn't open the archive's sums:"
@@ -394,10 +378,6 @@ public final class IsolatedRestore {
         } catch (IOException e) {
             throw new Failure.Retryable("close " + snapshot.archiveKey(), e.toString(), "It is tried again", e);
         }
-    }
-
-    private static RestoreException damaged(Manifest snapshot, String how) {
-        return new RestoreException(Reason.ARCHIVE_DAMAGED, snapshot.archiveKey() + ": " + how);
     }
 
     private InputStream stored(Manifest snapshot) {
@@ -436,10 +416,8 @@ public final class IsolatedRestore {
                     throw ended(server, deadline, "it took nothing of the archive for " + patience.toSeconds() + " s");
                 }
             } catch (ExecutionException e) {
-                if (archive.wrong().isPresent() || archive.unreadable()) {
-                    return Optional.empty();
-                }
-                if (e.getCause() instanceof Failure.OutcomeUnknown && server.alive()) {
+                boolean unanswered = e.getCause() instanceof Failure.OutcomeUnknown && server.alive();
+                if (archive.wrong().isPresent() || archive.unreadable() || unanswered) {
                     return Optional.empty();
                 }
                 throw ended(server, deadline, "while it was given the archive");
@@ -500,14 +478,14 @@ public final class IsolatedRestore {
     }
 
     /** Calls the server. If it fails because of the server, throws the reason. */
-    private static <T> T asked(IsolatedServer server, Deadline deadline, Supplier<T> call) {
+    private static <T> T callServer(IsolatedServer server, Deadline deadline, Supplier<T> call) {
         try {
             return call.get();
         } catch (Failure.Retryable | Failure.OutcomeUnknown e) {
             boolean well = server.alive()
                     && health(server.client()).filter(it -> it.meaning() == NodeStatus.ACTIVE).isPresent();
             if (well && !over(deadline)) {
-                // Not the server but what was asked beside it, such as a secret.
+                // The server is well, so something else failed, such as reading a secret.
                 throw e;
             }
             throw ended(server, deadline, String.valueOf(e.getMessage()));

@@ -50,7 +50,6 @@ public final class RestoreFit {
             this.consequence = consequence;
         }
 
-        /** What this mismatch leads to. */
         public Consequence consequence() {
             return consequence;
         }
@@ -151,7 +150,7 @@ public final class RestoreFit {
     private static String missing(Plugin plugin) {
         String what = "The " + plugin.type() + " plugin " + plugin.name()
                 + (plugin.version().isEmpty() ? "" : " " + plugin.version()) + " (sha256 " + plugin.sha256()
-                + ") isn't in" + " the node's plugin directory";
+                + ") isn't in the node's plugin directory";
         return what + (plugin.type().equals("auth") ? ": nobody could log in by it" : ": nobody could use its engine")
                 + " after a restore. Copy its program there from a node that serves.";
     }

@@ -18,6 +18,7 @@ import io.vaultdr.vault.VaultClient;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
@@ -27,19 +28,14 @@ import java.util.regex.Pattern;
  * all versions of one KV version 2 secret there, and writes them to one encrypted object in a bucket. The values go
  * nowhere else.
  */
-public final class SecretRecovery {
+public record SecretRecovery(ProofSettings settings, SnapshotStore store, IsolatedRestore isolated, Login login,
+        RecoveredObjects objects) {
     private static final Logger LOG = LoggerFactory.getLogger(SecretRecovery.class);
 
     /** At least two segments; none is empty, {@code .} or {@code ..}. */
     private static final Pattern PATH = Pattern.compile("(?!(.*/)?\\.{0,2}(/|$))\\P{Cntrl}+/\\P{Cntrl}+");
 
-    private static final int NEEDED = 2;
-
-    private final ProofSettings settings;
-    private final SnapshotStore store;
-    private final IsolatedRestore isolated;
-    private final Login login;
-    private final RecoveredObjects objects;
+    private static final int KV_VERSION = 2;
 
     /** Stores recovered secrets. */
     public interface RecoveredObjects {
@@ -49,16 +45,6 @@ public final class SecretRecovery {
          * @throws Failure if it isn't written, or not encrypted with KMS
          */
         void put(String key, byte[] json);
-    }
-
-    /** Recovers from snapshots in {@code store}. */
-    public SecretRecovery(ProofSettings settings, SnapshotStore store, IsolatedRestore isolated, Login login,
-            RecoveredObjects objects) {
-        this.settings = settings;
-        this.store = store;
-        this.isolated = isolated;
-        this.login = login;
-        this.objects = objects;
     }
 
     /**
@@ -119,14 +105,14 @@ public final class SecretRecovery {
                     Optional.of("the snapshot has nothing at %s: look in an older one".formatted(request.path())));
         }
         String key = "recovered/" + id;
-        objects.put(key, bytes(found.get()));
+        objects.put(key, found.get().toString().getBytes(StandardCharsets.UTF_8));
         return new Answer("RECOVERED", settings.recovered().map(bucket -> bucket.name()), Optional.of(key),
                 found.get().path("versions").size(), Optional.empty(), Optional.empty());
     }
 
     /** A dry run: does everything except the restore. */
-    public String rehearse(Deadline deadline) {
-        return isolated.rehearse(store.newest(1).stream().findFirst(), deadline, isolated.progress(deadline));
+    public String dryRun(Deadline deadline) {
+        return isolated.dryRun(deadline);
     }
 
     private void allowed(String path) {
@@ -149,7 +135,7 @@ public final class SecretRecovery {
             Secret token = session.token();
             JsonNode mount = node.read(token, "sys/internal/ui/mounts/" + request.path());
             String name = mount.path("path").asText();
-            if (!mount.path("type").asText().equals("kv") || mount.path("options").path("version").asInt() != NEEDED
+            if (!mount.path("type").asText().equals("kv") || mount.path("options").path("version").asInt() != KV_VERSION
                     || !request.path().startsWith(name)) {
                 throw new Failure.Terminal("recover " + request.path(), "its mount is no KV engine of version 2",
                         "Only those keep versions; restore the snapshot for anything else");
@@ -177,22 +163,11 @@ public final class SecretRecovery {
         all.set("metadata", metadata.get());
         ArrayNode versions = all.putArray("versions");
         metadata.get().path("versions").properties().forEach(version -> {
-            // Of a version that is deleted or destroyed the engine gives no data. Its deletion_time doesn't tell: it
-            // may
-            // lie ahead.
+            // A deleted or destroyed version has no data. Its deletion_time doesn't show that: it may be in the future.
             node.readKv(token, engine, path, OptionalLong.of(Long.parseLong(version.getKey())))
                     .filter(read -> read.path("data").isObject())
                     .ifPresent(versions::add);
         });
         return Optional.of(all);
-    }
-
-    private static byte[] bytes(ObjectNode json) {
-        try {
-            return Json.MAPPER.writeValueAsBytes(json);
-        } catch (java.io.IOException e) {
-            // Not kept as the cause: it may quote what it wrote.
-            throw new IllegalStateException("a tree always becomes JSON");
-        }
     }
 }
