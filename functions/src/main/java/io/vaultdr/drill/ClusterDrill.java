@@ -24,9 +24,7 @@ import io.vaultdr.vault.VaultClient;
 import io.vaultdr.vault.VaultClient.NodeStatus;
 import io.vaultdr.vault.VaultClients;
 
-import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -131,9 +129,9 @@ public record ClusterDrill(ClusterDrillSettings settings, Ports ports, Path scra
                             settings.withoutAuditDocument()),
                     ports.clients(), ports.commands()).promote(snapshot, archive,
                             // No fence is needed, because the drill's network can't reach the cluster that serves.
-                            () -> {}, new Own(node, snapshot), deadline);
+                            () -> {}, new DrillJournal(node, snapshot), deadline);
             DrillState next = state.withStage("boot: restore", began, since(began, deadline));
-            delete(archive);
+            ArchiveFile.delete(archive);
             return next;
         });
     }
@@ -141,7 +139,7 @@ public record ClusterDrill(ClusterDrillSettings settings, Ports ports, Path scra
     /**
      * Tells the promotion that everything on this node is from this drill, so that it may be wiped.
      */
-    private record Own(URI node, Manifest snapshot) implements Journal {
+    private record DrillJournal(URI node, Manifest snapshot) implements Journal {
         @Override
         public Map<String, String> remembered() {
             return Map.of(SnapshotPromotion.INITIALISED, node.toString(), SnapshotPromotion.POSTED, snapshot.id());
@@ -164,8 +162,13 @@ public record ClusterDrill(ClusterDrillSettings settings, Ports ports, Path scra
             Manifest snapshot = snapshot(state);
             Instant began = began(deadline);
             VaultClient leader = leader(state, deadline);
-            expect("cluster id", snapshot.clusterId(), leader.health().clusterId().orElse("none"));
-            try (Login.Session session = login(snapshot, leader, Intent.VERIFY)) {
+            String id = leader.health().clusterId().orElse("none");
+            if (!id.equals(snapshot.clusterId())) {
+                throw new Failure.Terminal("verify the drill's cluster",
+                        "its cluster id is " + id + ", expected " + snapshot.clusterId(), "Find out what was restored");
+            }
+            try (Login.Session session = ports.login()
+                    .to(settings.cluster().login(), leader, Intent.VERIFY, login(snapshot, Intent.VERIFY))) {
                 Secret token = session.token();
                 Canary.check(leader, token, snapshot.nonce(), "Look what was restored, and from where");
                 leader.writeKv(token, Canary.MOUNT, "verify", Map.of("drill", run.name()));
@@ -180,8 +183,8 @@ public record ClusterDrill(ClusterDrillSettings settings, Ports ports, Path scra
             Manifest snapshot = snapshot(state);
             Instant began = began(deadline);
             ports.group().want(settings.cluster().voters());
-            new Voters(at(node(state)), new LeaderFinder(ports.clients()), ports.login()).await(
-                    Optional.ofNullable(snapshot.needs().login().get(Intent.GROW.toString())), deadline, _ -> watch());
+            new Voters(at(node(state)), new LeaderFinder(ports.clients()), ports.login())
+                    .await(login(snapshot, Intent.GROW), deadline, _ -> watch());
             return state.withStage("boot: grow to " + settings.cluster().voters() + " voters", began,
                     since(began, deadline));
         });
@@ -256,29 +259,12 @@ public record ClusterDrill(ClusterDrillSettings settings, Ports ports, Path scra
     }
 
     private Path fetched(Manifest snapshot) {
-        try {
-            Files.createDirectories(scratch);
-        } catch (IOException e) {
-            throw unusable(e);
-        }
-        Path file = scratch.resolve(snapshot.id() + ".snap");
+        Path file = ArchiveFile.makeRoom(scratch, snapshot);
         ArchiveFile.fetch(ports.catalog(), snapshot, file).ifPresent(wrong -> {
             throw new Failure.Terminal("fetch the drill's snapshot", snapshot.id() + " is damaged: " + wrong,
                     "It was proven a moment ago. Find out what changed the bucket");
         });
         return file;
-    }
-
-    private void delete(Path file) {
-        try {
-            Files.deleteIfExists(file);
-        } catch (IOException e) {
-            throw unusable(e);
-        }
-    }
-
-    private Failure unusable(IOException e) {
-        return new Failure.Retryable("use scratch space at " + scratch, String.valueOf(e), "It is tried again", e);
     }
 
     private VaultClient leader(DrillState state, Deadline deadline) {
@@ -293,10 +279,9 @@ public record ClusterDrill(ClusterDrillSettings settings, Ports ports, Path scra
                         "Look at the server's log on " + node(state)));
     }
 
-    private Login.Session login(Manifest snapshot, VaultClient node, Intent intent) {
-        return ports.login()
-                .to(settings.cluster().login(), node, intent,
-                        Optional.ofNullable(snapshot.needs().login().get(intent.toString())));
+    /** The version of a login's secret that the restored cluster knows. */
+    private static Optional<String> login(Manifest snapshot, Intent intent) {
+        return Optional.ofNullable(snapshot.needs().login().get(intent.toString()));
     }
 
     /** The drill's cluster, with {@code node} as its only address. */
@@ -313,13 +298,6 @@ public record ClusterDrill(ClusterDrillSettings settings, Ports ports, Path scra
     private static <T> T required(Optional<T> value, String field) {
         return value.orElseThrow(() -> new Failure.Terminal("continue the drill", "the drill's state has no " + field,
                 "Run its phases in their order"));
-    }
-
-    private static void expect(String what, String expected, String seen) {
-        if (!seen.equals(expected)) {
-            throw new Failure.Terminal("verify the drill's cluster",
-                    "its " + what + " is " + seen + ", expected " + expected, "Find out what was restored");
-        }
     }
 
     private static Instant began(Deadline deadline) {

@@ -109,6 +109,6 @@ final class Alerts {
                 %sVerdict: %s. With the stage automatic it would be: %s.
                 %s""".formatted(situation.state().serving(), judgement.diagnosis().rule(), evidence,
                 judgement.verdict().line(), judgement.wouldHave().line(),
-                situation.lastServed().map(at -> "A vantage last reached it at " + at + ".\n").orElse(""));
+                situation.lastServed().map(at -> "A health check last reached it at " + at + ".\n").orElse(""));
     }
 }

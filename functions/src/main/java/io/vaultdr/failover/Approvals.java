@@ -21,7 +21,6 @@ public record Approvals(Ledger ledger, Executions executions, Clock clock) {
         return answer(epoch, i -> new Approval.Approved(by, now, requestId, i.predictedLoss()));
     }
 
-    /** A person rejects. */
     public Answer reject(Epoch epoch, String by, String requestId) {
         Instant now = clock.instant();
         return answer(epoch, i -> new Approval.Rejected(by, now, requestId));
@@ -66,17 +65,13 @@ public record Approvals(Ledger ledger, Executions executions, Clock clock) {
         } catch (Ledger.StaleEpochException e) {
             return new Answer.NotWaiting("incident " + epoch + " is not open");
         }
-        Approval stands = incident.approval();
+        Approval stored = incident.approval();
         // The same answer again: the first one may have died before it continued the execution.
-        if (stands.getClass() != choice.apply(incident).getClass()) {
-            return new Answer.NotWaiting(incident.id() + " has the answer " + stands.getClass().getSimpleName());
+        if (stored.getClass() != choice.apply(incident).getClass()) {
+            return new Answer.NotWaiting(incident.id() + " has the answer " + stored.getClass().getSimpleName());
         }
-        resume(epoch);
+        ledger.taskToken(epoch).ifPresent(executions::resume);
         return new Answer.Taken(incident);
-    }
-
-    private boolean resume(Epoch epoch) {
-        return ledger.taskToken(epoch).map(executions::resume).orElse(false);
     }
 
     private static boolean answered(Approval approval) {
@@ -89,7 +84,6 @@ public record Approvals(Ledger ledger, Executions executions, Clock clock) {
 
     /** Whether an answer was accepted. */
     public sealed interface Answer {
-        /** It was. */
         record Taken(Incident incident) implements Answer {}
 
         /** No question is open; {@code seen} says why. */

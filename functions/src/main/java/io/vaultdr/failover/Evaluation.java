@@ -29,7 +29,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Decides whether a vault has to fail over, and starts that. It runs at every alarm and every minute: alarms only fire
@@ -50,8 +49,13 @@ import java.util.stream.Collectors;
  *
  * <p>
  * The failover starts before people are paged, and a failed page doesn't stop it.
+ *
+ * @param vault its stage is {@code observe} or higher
+ * @param deployed reads the stage that was deployed in a region; empty where it isn't known
+ * @param sleepUntil waits until that time
  */
-public final class Evaluation {
+public record Evaluation(VaultSettings vault, Ledger ledger, EvidenceLog log, Executions executions, Pager pager,
+        Function<String, Optional<DeployedStage>> deployed, Clock clock, Consumer<Instant> sleepUntil) {
     private static final Logger LOG = LoggerFactory.getLogger(Evaluation.class);
     private static final int LOOKS_AGAIN = 3;
 
@@ -64,35 +68,6 @@ public final class Evaluation {
     /** Kept for opening an incident after the last evaluation. */
     private static final Duration RESERVE = Duration.ofSeconds(5);
 
-    private final VaultSettings vault;
-    private final Ledger ledger;
-    private final SituationReader situations;
-    private final Executions executions;
-    private final Approvals approvals;
-    private final Pager pager;
-    private final Function<String, Optional<DeployedStage>> deployed;
-    private final Clock clock;
-    private final Consumer<Instant> sleepUntil;
-
-    /**
-     * Evaluates {@code vault}, whose stage is {@code observe} or higher.
-     *
-     * @param deployed reads the stage that was deployed in a region; empty where it isn't known
-     * @param sleepUntil waits until that time
-     */
-    public Evaluation(VaultSettings vault, Ledger ledger, EvidenceLog log, Executions executions, Pager pager,
-            Function<String, Optional<DeployedStage>> deployed, Clock clock, Consumer<Instant> sleepUntil) {
-        this.vault = vault;
-        this.ledger = ledger;
-        this.situations = new SituationReader(vault, ledger, log, clock);
-        this.executions = executions;
-        this.approvals = new Approvals(ledger, executions, clock);
-        this.pager = pager;
-        this.deployed = deployed;
-        this.clock = clock;
-        this.sleepUntil = sleepUntil;
-    }
-
     /**
      * Evaluates once. While the diagnosis may still change with time, it is repeated at the end of up to three more
      * slots.
@@ -102,8 +77,9 @@ public final class Evaluation {
      */
     public Assessment evaluate(Deadline deadline) {
         Slots slots = vault.slots();
-        CompletableFuture<Optional<DeployedStage>> inDr = deployed(Side.DR);
-        CompletableFuture<Optional<DeployedStage>> atHome = deployed(Side.HOME);
+        SituationReader situations = new SituationReader(vault, ledger, log, clock);
+        CompletableFuture<Optional<DeployedStage>> inDr = readDeployed(Side.DR);
+        CompletableFuture<Optional<DeployedStage>> atHome = readDeployed(Side.HOME);
         Optional<Assessment> before = ledger.assessment();
         Situation situation = situations.now(before);
         if (remember(inDr.join(), situation.state())) {
@@ -138,7 +114,7 @@ public final class Evaluation {
         return made;
     }
 
-    private CompletableFuture<Optional<DeployedStage>> deployed(Side side) {
+    private CompletableFuture<Optional<DeployedStage>> readDeployed(Side side) {
         String region = vault.cluster(side).region();
         return Parallel.within(PATIENCE, "the deployed stage in " + region, () -> deployed.apply(region))
                 .thenApply(read -> read.flatMap(Function.identity()));
@@ -155,44 +131,40 @@ public final class Evaluation {
         return Judgement.of(situation, vault.stage(), vault.failover().orElseThrow());
     }
 
-    /** Does what follows; whether an incident was opened, by this evaluation or beside it. */
+    /** Carries out the verdict. Returns whether an incident was opened, by this evaluation or another one. */
     private boolean act(Situation situation, Judgement judgement) {
         switch (situation.state().phase()) {
             case Phase.Changing(Epoch epoch, _) -> carryOn(situation, epoch);
             case Phase.Diverged _ -> {}
             case Phase.Settled _ -> {
                 rememberThatHomeServes(situation, judgement);
-                switch (judgement.verdict()) {
-                    case Verdict.Ask(List<String> reasons) -> {
-                        return open(situation, judgement, new Approval.Needed(reasons));
-                    }
-                    case Verdict.FailOver _ -> {
-                        return open(situation, judgement, new Approval.NotNeeded());
-                    }
-                    case Verdict.Hold _,Verdict.Page _ -> {}
-                }
+                Optional<Approval> approval = switch (judgement.verdict()) {
+                    case Verdict.Ask(List<String> reasons) -> Optional.of(new Approval.Needed(reasons));
+                    case Verdict.FailOver _ -> Optional.of(new Approval.NotNeeded());
+                    case Verdict.Hold _,Verdict.Page _ -> Optional.empty();
+                };
+                approval.ifPresent(it -> open(situation, judgement, it));
+                return approval.isPresent();
             }
         }
         return false;
     }
 
-    private boolean open(Situation situation, Judgement judgement, Approval approval) {
+    private void open(Situation situation, Judgement judgement, Approval approval) {
         VaultState state = situation.state();
         // There is always a predicted loss here: without a snapshot the gate DR_NOT_READY pages instead.
         Loss loss = situation.predictedLoss().orElseThrow();
         Incident incident = new Incident(vault.vault(), state.epoch().next(), clock.instant(), "evidence",
-                judgement.diagnosis().rule().name(), lines(situation),
-                judgement.gates().stream().map(Gate::name).toList(), List.of(), judgement.verdict().line(),
-                judgement.wouldHave().line(), loss, situation.lastServed(), approval, Map.of(), Optional.empty(),
-                situation.effects(), Outcome.OPEN, Optional.empty(), 0);
+                judgement.diagnosis().rule().name(), situation.evidenceLines(), judgement.gateNames(), List.of(),
+                judgement.verdict().line(), judgement.wouldHave().line(), loss, situation.lastServed(), approval,
+                Map.of(), Optional.empty(), situation.effects(), Outcome.OPEN, Optional.empty(), 0);
         Optional<Incident> opened = ledger.open(state, incident);
         if (opened.isEmpty()) {
             LOG.info("Another evaluation opened an incident first");
-            return true;
+            return;
         }
         ledger.note(incident.openedAt(), incident.epoch(), "opened", incident.diagnosis() + ", " + incident.verdict());
         start(opened.get());
-        return true;
     }
 
     private void start(Incident incident) {
@@ -218,7 +190,7 @@ public final class Evaluation {
         } else if (incident.approval() instanceof Approval.Waiting) {
             judgeWaiting(situation.judging(epoch), incident);
         } else {
-            approvals.resumeAnswered(incident);
+            new Approvals(ledger, executions, clock).resumeAnswered(incident);
         }
     }
 
@@ -227,6 +199,7 @@ public final class Evaluation {
         if (!incident.requestedBy().equals("evidence") || incident.steps().containsKey(StepName.FENCE)) {
             return;
         }
+        Approvals approvals = new Approvals(ledger, executions, clock);
         Judgement judgement = judge(situation);
         Stage stage = situation.state().stage(vault.stage());
         if (stage.compareTo(Stage.APPROVAL) < 0) {
@@ -239,12 +212,12 @@ public final class Evaluation {
             LOG.info("There is no reason to ask any more: incident {} continues without a person", incident.id());
             approvals.release(incident.epoch());
         } else if (situation.lastServed().isPresent() && !situation.lastServed().equals(incident.lastServed())) {
-            servedOn(situation, incident.epoch());
+            raisePredictedLoss(situation, incident.epoch());
         }
     }
 
-    /** Home still serves some clients, so a failover would lose more. Who approves from now on accepts that. */
-    private void servedOn(Situation situation, Epoch epoch) {
+    /** Home still serves some clients, so a failover would lose more. A later approval accepts that. */
+    private void raisePredictedLoss(Situation situation, Epoch epoch) {
         Optional<Loss> loss = situation.predictedLoss();
         if (loss.isEmpty()) {
             return;
@@ -349,13 +322,9 @@ public final class Evaluation {
         Map<String, String> begun = new TreeMap<>(alerts);
         begun.keySet().removeAll(pages.keySet());
         Instant over = situation.now().minus(vault.slots().window());
-        Map<String, SentPage> ended = settled
-                ? pages.entrySet()
-                        .stream()
-                        .filter(e -> !alerts.containsKey(e.getKey()))
-                        .filter(e -> e.getValue().lastSeen().isBefore(over))
-                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))
-                : Map.of();
+        Map<String, SentPage> ended = new TreeMap<>(settled ? pages : Map.of());
+        ended.keySet().removeAll(alerts.keySet());
+        ended.values().removeIf(page -> !page.lastSeen().isBefore(over));
         pages.keySet().removeAll(ended.keySet());
         for (String alert : alerts.keySet()) {
             Instant since = Optional.ofNullable(pages.get(alert)).map(SentPage::since).orElse(situation.now());
@@ -385,18 +354,12 @@ public final class Evaluation {
         pager.page(new Pager.Page(vault.vault() + ": " + what, text, Alerts.runbook(alert)));
     }
 
-    private static Map<String, String> lines(Situation situation) {
-        Map<String, String> lines = new TreeMap<>();
-        situation.evidence().forEach(e -> lines.put(e.vantage(), e.line()));
-        return lines;
-    }
-
     private static Assessment assessment(Situation situation, Judgement judgement, Optional<Assessment> before,
             Optional<Instant> warmed, Map<String, SentPage> pages) {
         return new Assessment(situation.now(), situation.slot(), situation.state().serving(),
-                judgement.diagnosis().rule().name(), lines(situation),
-                judgement.gates().stream().map(Gate::name).toList(), judgement.verdict().line(),
-                judgement.wouldHave().line(), situation.missing(), situation.predictedLoss(), situation.lastServed(),
-                situation.lastIndex(), pages, warmed, before.map(Assessment::version).orElse(0L));
+                judgement.diagnosis().rule().name(), situation.evidenceLines(), judgement.gateNames(),
+                judgement.verdict().line(), judgement.wouldHave().line(), situation.missing(),
+                situation.predictedLoss(), situation.lastServed(), situation.lastIndex(), pages, warmed,
+                before.map(Assessment::version).orElse(0L));
     }
 }

@@ -3,8 +3,7 @@ package io.vaultdr.failover;
 import io.vaultdr.model.Side;
 import io.vaultdr.model.Slots;
 
-import org.jspecify.annotations.Nullable;
-
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -56,36 +55,24 @@ public record Evidence(String vantage, boolean inside, Says says, OptionalLong n
      * after {@code last} are ignored
      */
     public static Evidence of(String vantage, boolean inside, Side serving, List<Observation> observations, long last) {
-        int probes = 0;
-        int reached = 0;
-        int present = 0;
-        Observation newest = null;
-        Observation newestReached = null;
-        Observation newestAnswer = null;
-        for (Observation one : observations) {
-            if (one.side() != serving || one.slot() > last || one.slot() <= last - LONG_RUN) {
-                continue;
-            }
-            probes++;
-            boolean hit = one.evidence() == Observation.Evidence.REACHED;
-            reached += hit ? 1 : 0;
-            if (one.slot() > last - Slots.WINDOW) {
-                present++;
-                newest = newer(newest, one);
-                newestReached = hit ? newer(newestReached, one) : newestReached;
-                boolean answered = one.evidence() != Observation.Evidence.SILENT;
-                newestAnswer = answered ? newer(newestAnswer, one) : newestAnswer;
-            }
-        }
-        boolean fresh = newest != null && last - newest.slot() <= FRESH && present >= ENOUGH;
-        return new Evidence(vantage, inside, newestReached != null ? Says.YES : fresh ? Says.NO : Says.NOTHING,
-                newestReached == null ? OptionalLong.empty() : OptionalLong.of(newestReached.slot()),
-                Optional.ofNullable(newestAnswer).map(Observation::evidence), present,
-                newest == null ? OptionalLong.empty() : OptionalLong.of(last - newest.slot()), probes, reached);
+        List<Observation> longRun = observations.stream()
+                .filter(it -> it.side() == serving && it.slot() <= last && it.slot() > last - LONG_RUN)
+                .toList();
+        List<Observation> window = longRun.stream().filter(it -> it.slot() > last - Slots.WINDOW).toList();
+        OptionalLong newestReached = window.stream().filter(Evidence::hit).mapToLong(Observation::slot).max();
+        Optional<Observation.Evidence> lastAnswer = window.stream()
+                .filter(it -> it.evidence() != Observation.Evidence.SILENT)
+                .max(Comparator.comparingLong(Observation::slot))
+                .map(Observation::evidence);
+        OptionalLong age = window.stream().mapToLong(it -> last - it.slot()).min();
+        boolean fresh = age.isPresent() && age.getAsLong() <= FRESH && window.size() >= ENOUGH;
+        return new Evidence(vantage, inside, newestReached.isPresent() ? Says.YES : fresh ? Says.NO : Says.NOTHING,
+                newestReached, lastAnswer, window.size(), age, longRun.size(),
+                (int) longRun.stream().filter(Evidence::hit).count());
     }
 
-    private static Observation newer(@Nullable Observation newest, Observation one) {
-        return newest == null || one.slot() > newest.slot() ? one : newest;
+    private static boolean hit(Observation observation) {
+        return observation.evidence() == Observation.Evidence.REACHED;
     }
 
     /** The same as a line for people. */

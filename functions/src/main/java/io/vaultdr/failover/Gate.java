@@ -55,7 +55,6 @@ public enum Gate {
         this.effect = effect;
     }
 
-    /** What this gate does to a failover. */
     public Effect effect() {
         return effect;
     }

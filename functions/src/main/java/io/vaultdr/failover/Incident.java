@@ -10,11 +10,11 @@ import io.vaultdr.model.StepName;
 import io.vaultdr.model.VaultId;
 
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A failover or the attempt at one: what was known when it opened, and everything that was done since.
@@ -45,12 +45,15 @@ public record Incident(VaultId vault, Epoch epoch, Instant openedAt, String requ
         return vault + "-" + epoch;
     }
 
-    /** The same incident with another approval. */
+    /** What {@code step} answered; empty until it has finished. */
+    public Optional<Map<String, String>> finished(StepName step) {
+        return Optional.ofNullable(steps.get(step)).filter(it -> it.finishedAt().isPresent()).map(StepRecord::result);
+    }
+
     public Incident withApproval(Approval next) {
         return copy(predictedLoss, lastServed, next, steps, execution, findings, outcome, closedAt);
     }
 
-    /** The same incident with a step's record put in. */
     public Incident withStep(StepName step, StepRecord record) {
         Map<StepName, StepRecord> next = new EnumMap<>(StepName.class);
         next.putAll(steps);
@@ -58,22 +61,21 @@ public record Incident(VaultId vault, Epoch epoch, Instant openedAt, String requ
         return copy(predictedLoss, lastServed, approval, next, execution, findings, outcome, closedAt);
     }
 
-    /** The same incident with its execution. */
     public Incident withExecution(String arn) {
         return copy(predictedLoss, lastServed, approval, steps, Optional.of(arn), findings, outcome, closedAt);
     }
 
     /** The same incident with one more finding, unless it has that one already. */
     public Incident withFinding(String sentence) {
-        if (findings.contains(sentence)) {
-            return this;
-        }
-        List<String> next = new ArrayList<>(findings);
-        next.add(sentence);
+        return withFindings(List.of(sentence));
+    }
+
+    /** The same for several. */
+    public Incident withFindings(List<String> sentences) {
+        List<String> next = Stream.concat(findings.stream(), sentences.stream()).distinct().toList();
         return copy(predictedLoss, lastServed, approval, steps, execution, next, outcome, closedAt);
     }
 
-    /** The same incident, closed. */
     public Incident closed(Outcome end, Instant at) {
         return copy(predictedLoss, lastServed, approval, steps, execution, findings, end, Optional.of(at));
     }
@@ -95,7 +97,6 @@ public record Incident(VaultId vault, Epoch epoch, Instant openedAt, String requ
                 nextClosedAt, version);
     }
 
-    /** The same incident as its {@code next}th version. */
     public Incident withVersion(long next) {
         return new Incident(vault, epoch, openedAt, requestedBy, diagnosis, evidence, gates, overridden, verdict,
                 wouldHave, predictedLoss, lastServed, approval, steps, execution, findings, outcome, closedAt, next);

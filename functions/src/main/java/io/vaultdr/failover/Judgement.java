@@ -26,4 +26,8 @@ public record Judgement(Diagnosis diagnosis, List<Gate> gates, Verdict verdict, 
         return new Judgement(diagnosis, gates, Verdict.of(diagnosis.rule(), gates),
                 Verdict.of(diagnosis.rule(), ifAutomatic));
     }
+
+    public List<String> gateNames() {
+        return gates.stream().map(Gate::name).toList();
+    }
 }

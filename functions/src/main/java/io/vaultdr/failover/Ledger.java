@@ -16,7 +16,6 @@ public interface Ledger {
     /** The vault's state. In a new vault home serves, with epoch 0. */
     VaultState state();
 
-    /** The incident with this epoch. */
     Optional<Incident> incident(Epoch epoch);
 
     /** The newest incidents, newest first. */
@@ -67,7 +66,6 @@ public interface Ledger {
     /** Stores the task token of the execution that waits for a person. */
     void storeTaskToken(Epoch epoch, Secret token);
 
-    /** The stored task token. */
     Optional<Secret> taskToken(Epoch epoch);
 
     /** Appends a line of history. */

@@ -21,8 +21,7 @@ public interface Pager {
      *
      * @param subject what happened, one line of at most 100 characters
      * @param text what was found and what to do
-     * @param runbook the name of the runbook section that helps, such as {@code
-     *     failover-failed}
+     * @param runbook the name of the runbook section that helps, such as {@code failover-failed}
      */
     record Page(String subject, String text, String runbook) {}
 }

@@ -63,7 +63,6 @@ public final class Probing {
         Finding look(Side side, Duration limit);
     }
 
-    /** What a probe found. */
     public record Finding(Observation.Evidence evidence, OptionalLong committedIndex) {}
 
     /** Publishes what the alarms count. */
@@ -72,7 +71,6 @@ public final class Probing {
         void publish(Instant start, boolean reached);
     }
 
-    /** Probes for {@code vantage}. */
     public Probing(String vantage, Slots slots, Clock clock, Consumer<Instant> sleepUntil, Ports ports) {
         this.vantage = vantage;
         this.slots = slots;

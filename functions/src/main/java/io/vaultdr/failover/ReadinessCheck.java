@@ -46,9 +46,6 @@ public record ReadinessCheck(String vantage, VaultSettings vault, VaultClients c
         Clock clock) {
     private static final Duration NODES_ANSWER = Duration.ofSeconds(5);
 
-    /** Usually enough; each manifest and each proof is a call to S3. */
-    private static final int FEW = 3;
-
     /** How many snapshots are searched for a proven one. */
     private static final int NEWEST = 20;
 
@@ -60,14 +57,14 @@ public record ReadinessCheck(String vantage, VaultSettings vault, VaultClients c
         List<String> missing = new ArrayList<>();
         List<Manifest> newest = new ArrayList<>();
         List<SealStatus> blank = new ArrayList<>();
-        looked(missing, "The DR nodes", found -> blank.addAll(blankNodes(dr, found)));
-        looked(missing, "The DR side's Auto Scaling group", found -> group(dr, found));
-        looked(missing, "The DR side's logins", found -> logins(dr, found));
+        examine(missing, "The DR nodes", found -> blank.addAll(blankNodes(dr, found)));
+        examine(missing, "The DR side's Auto Scaling group", found -> group(dr, found));
+        examine(missing, "The DR side's logins", found -> logins(dr, found));
         Proofs seen = proofs.remembering();
-        looked(missing, "The snapshots in " + catalog.region(),
+        examine(missing, "The snapshots in " + catalog.region(),
                 found -> snapshots(state.lineage(), seen, found).ifPresent(newest::add));
         List<String> warnings = new ArrayList<>();
-        looked(warnings, "What the DR server is configured with", _ -> {
+        examine(warnings, "What the DR server is configured with", _ -> {
             List<NodeConfiguration> nodes = configurations(blank);
             for (Manifest snapshot : newest) {
                 missing.addAll(misfits(snapshot, nodes, Consequence.NEVER_SERVES));
@@ -81,7 +78,7 @@ public record ReadinessCheck(String vantage, VaultSettings vault, VaultClients c
                                 RestoreEffects.sentences(it, List.of(seen)))));
     }
 
-    private static void looked(List<String> missing, String what, Consumer<List<String>> look) {
+    private static void examine(List<String> missing, String what, Consumer<List<String>> look) {
         try {
             look.accept(missing);
         } catch (Failure e) {
@@ -168,19 +165,15 @@ public record ReadinessCheck(String vantage, VaultSettings vault, VaultClients c
     /** The snapshot that a failover would restore. Adds to {@code missing} if none is proven, or only an old one. */
     private Optional<Manifest> snapshots(Epoch lineage, Proofs seen, List<String> missing) {
         VaultSettings.Failover failover = vault.failover().orElseThrow();
-        List<Manifest> few = newest(FEW, lineage);
-        List<Manifest> snapshots = SnapshotChoice.proven(few, seen) ? few : newest(NEWEST, lineage);
+        List<Manifest> snapshots = SnapshotChoice.candidates(catalog, lineage, seen, NEWEST);
         failover.provenMaxAge().flatMap(limit -> unproven(snapshots, seen, limit)).ifPresent(missing::add);
         return SnapshotChoice.first(snapshots, seen, failover.prefer()).map(SnapshotChoice::snapshot);
     }
 
-    private List<Manifest> newest(int limit, Epoch lineage) {
-        return catalog.newest(limit).stream().filter(m -> m.lineage().filter(lineage::equals).isPresent()).toList();
-    }
-
     private Optional<String> unproven(List<Manifest> snapshots, Proofs seen, Duration limit) {
-        Optional<String> proven = seen.newestProven(snapshots.stream().map(Manifest::id).toList()).map(Proof::id);
-        Optional<Manifest> newest = snapshots.stream().filter(m -> proven.equals(Optional.of(m.id()))).findFirst();
+        Optional<Manifest> newest = snapshots.stream()
+                .filter(it -> seen.of(it.id()).filter(Proof::proven).isPresent())
+                .findFirst();
         if (newest.isEmpty()) {
             return Optional
                     .of("None of the newest " + snapshots.size() + " snapshots in " + catalog.region() + " is proven.");

@@ -5,8 +5,10 @@ import io.vaultdr.model.Loss;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /**
  * Everything that the verdict depends on, at one moment.
@@ -27,6 +29,13 @@ import java.util.OptionalLong;
 public record Situation(Instant now, long slot, VaultState state, Optional<Incident> newestIncident,
         List<Evidence> evidence, List<String> missing, List<String> warnings, Optional<Loss> predictedLoss,
         List<String> effects, Optional<Instant> lastServed, OptionalLong lastIndex, Optional<Epoch> judged) {
+
+    /** One line for each vantage, sorted by region. */
+    public Map<String, String> evidenceLines() {
+        Map<String, String> lines = new TreeMap<>();
+        evidence.forEach(it -> lines.put(it.vantage(), it.line()));
+        return lines;
+    }
 
     /** The same for judging an open incident again. */
     public Situation judging(Epoch incident) {

@@ -18,24 +18,13 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Reads what the verdict depends on, from the ledger's table in the DR region. Home may be down. */
-public final class SituationReader {
+/**
+ * Reads what the verdict depends on, from the ledger's table in the DR region. Home may be down.
+ *
+ * @param vault its stage is {@code observe} or higher
+ */
+public record SituationReader(VaultSettings vault, Ledger ledger, EvidenceLog log, Clock clock) {
     private static final Duration EVIDENCE_LIVES = Duration.ofDays(1);
-
-    private final VaultSettings vault;
-    private final VaultSettings.Failover limits;
-    private final Ledger ledger;
-    private final EvidenceLog log;
-    private final Clock clock;
-
-    /** For {@code vault}, whose stage is {@code observe} or higher. */
-    public SituationReader(VaultSettings vault, Ledger ledger, EvidenceLog log, Clock clock) {
-        this.vault = vault;
-        this.limits = vault.failover().orElseThrow();
-        this.ledger = ledger;
-        this.log = log;
-        this.clock = clock;
-    }
 
     /** The situation at the end of the last complete slot. */
     public Situation now() {
@@ -106,21 +95,21 @@ public final class SituationReader {
     private List<String> missing(Optional<Readiness> readiness, Optional<Loss> loss, Instant now) {
         Duration stale = vault.slots().span(Evidence.LONG_RUN);
         if (readiness.isEmpty()) {
-            return List.of("No vantage has checked the DR side yet.");
+            return List.of("No region has checked the DR side yet.");
         }
         if (readiness.get().at().plus(stale).isBefore(now)) {
-            return List.of("No vantage has checked the DR side since " + readiness.get().at() + ".");
+            return List.of("No region has checked the DR side since " + readiness.get().at() + ".");
         }
         List<String> missing = new ArrayList<>(readiness.get().missing());
         if (loss.isEmpty()) {
             missing.add("The DR region has no snapshot of the cluster that serves.");
         }
+        Duration maxAge = vault.failover().orElseThrow().snapshotMaxAge();
         // Compared with when home last served, not with now: while home is down there are no new snapshots, and nothing
         // more is lost.
-        loss.filter(l -> l.time().compareTo(limits.snapshotMaxAge()) > 0)
+        loss.filter(l -> l.time().compareTo(maxAge) > 0)
                 .ifPresent(l -> missing.add("The newest snapshot is " + l.time()
-                        + " older than the last moment when home served, but at most " + limits.snapshotMaxAge()
-                        + " is allowed."));
+                        + " older than the last moment when home served, but at most " + maxAge + " is allowed."));
         return missing;
     }
 }

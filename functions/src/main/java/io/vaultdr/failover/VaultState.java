@@ -29,12 +29,10 @@ import java.util.Optional;
 public record VaultState(VaultId vault, Epoch epoch, Side serving, Instant since, Epoch lineage, Phase phase,
         Optional<Pause> pause, Optional<Instant> homeServedSince, Optional<DeployedStage> deployed, long version) {
 
-    /** The same state in another phase. */
     public VaultState withPhase(Phase next) {
         return new VaultState(vault, epoch, serving, since, lineage, next, pause, homeServedSince, deployed, version);
     }
 
-    /** The same state, paused or not. */
     public VaultState withPause(Optional<Pause> next) {
         return new VaultState(vault, epoch, serving, since, lineage, phase, next, homeServedSince, deployed, version);
     }
@@ -70,6 +68,11 @@ public record VaultState(VaultId vault, Epoch epoch, Side serving, Instant since
         return new VaultState(vault, epoch, side, at, promoted, phase, pause, homeServedSince, deployed, version);
     }
 
+    /** Whether clients use DR since the failover {@code incident}. */
+    public boolean failedOverBy(Epoch incident) {
+        return serving == Side.DR && lineage.equals(incident);
+    }
+
     /** The state of a new vault: home serves. */
     public static VaultState initial(VaultId vault) {
         return new VaultState(vault, Epoch.ZERO, Side.HOME, Instant.EPOCH, Epoch.ZERO, new Phase.Settled(),
@@ -82,7 +85,6 @@ public record VaultState(VaultId vault, Epoch epoch, Side serving, Instant since
                 homeServedSince, deployed, version);
     }
 
-    /** The same state as its {@code next}th version. */
     public VaultState withVersion(long next) {
         return new VaultState(vault, epoch, serving, since, lineage, phase, pause, homeServedSince, deployed, next);
     }

@@ -19,7 +19,6 @@ public sealed interface Verdict {
     /** The DR side takes over. */
     record FailOver() implements Verdict {}
 
-    /** The verdict. */
     static Verdict of(Diagnosis.Rule diagnosis, List<Gate> gates) {
         if (!diagnosis.mayFailOver()) {
             return new Hold(diagnosis.name());

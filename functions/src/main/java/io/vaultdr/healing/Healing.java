@@ -44,10 +44,8 @@ record Healing(VaultSettings vault, Instant now, Peers peers, boolean paused, Re
 
     /** One change. */
     sealed interface Step {
-        /** Stores the incident. */
         record Store(RegionIncident incident) implements Step {}
 
-        /** Removes a peer. */
         record Remove(String node) implements Step {}
 
         /** Puts a mark where nodes read it. */
@@ -80,7 +78,7 @@ record Healing(VaultSettings vault, Instant now, Peers peers, boolean paused, Re
                 .or(this::leadHome);
     }
 
-    /** How a side is. One that other regions reach, but the leader doesn't, is partitioned. */
+    /** The diagnosis of a side. One that other regions reach, but the leader doesn't, is partitioned. */
     Diagnosis.Rule diagnosis(Side side) {
         if (!peers.absent().contains(side)) {
             return Diagnosis.Rule.SERVING;

@@ -10,7 +10,6 @@ public interface Journal {
     /** Remembers what a later attempt must know. People can read it, so it must hold no secret. */
     void remember(Map<String, String> facts);
 
-    /** Remembers one fact. */
     default void remember(String key, String value) {
         remember(Map.of(key, value));
     }

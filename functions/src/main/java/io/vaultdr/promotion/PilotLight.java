@@ -55,7 +55,7 @@ public record PilotLight(VaultSettings.Cluster cluster, Capacity capacity, Leade
      * @return how many instances it wants now
      * @throws Failure.Terminal where it may not have enough instances
      */
-    public int rehearse() {
+    public int dryRun() {
         Capacity.Size size = capacity.size();
         if (size.max() < cluster.voters()) {
             throw new Failure.Terminal("rehearse the start of the DR side",

@@ -86,7 +86,6 @@ public record SnapshotPromotion(VaultSettings.Cluster cluster, Documents documen
 
     /** The state of the DR node, compared with a snapshot. */
     public sealed interface DrNode {
-        /** The node. */
         URI node();
 
         /** It isn't initialised (answers 501). */
@@ -130,7 +129,7 @@ public record SnapshotPromotion(VaultSettings.Cluster cluster, Documents documen
     public URI promote(Manifest snapshot, Path archive, Runnable permission, Journal journal, Deadline deadline) {
         DrNode found = findNode(snapshot, deadline);
         if (found instanceof DrNode.Other other) {
-            found = again(other, snapshot, journal, deadline);
+            found = takeOver(other, snapshot, journal, deadline);
         }
         if (found instanceof DrNode.Blank blank) {
             Secret root = initialise(blank.node(), journal, deadline);
@@ -163,15 +162,17 @@ public record SnapshotPromotion(VaultSettings.Cluster cluster, Documents documen
                             + " on every DR node, or no other node can become active. The original "
                             + "file is beside it, and ends in .vault-dr."));
         }
-        require(active,
-                () -> new Failure.Retryable("restart " + node,
-                        "its server isn't active after a restart; " + documents.restart() + " said " + said(runs),
-                        "Restart the server on that node by hand. The step then continues"));
+        if (active.isEmpty()) {
+            throw new Failure.Retryable("restart " + node,
+                    "its server isn't active after a restart; " + documents.restart() + " said " + said(runs),
+                    "Restart the server on that node by hand. The step then continues");
+        }
         journal.remember(Map.of("restartMillis", millisSince(began, deadline), RESTARTED, snapshot.id()));
         return node;
     }
 
-    private DrNode again(DrNode.Other other, Manifest snapshot, Journal journal, Deadline deadline) {
+    /** Continues with a node that a killed attempt has initialised. */
+    private DrNode takeOver(DrNode.Other other, Manifest snapshot, Journal journal, Deadline deadline) {
         if (!other.node().toString().equals(journal.remembered().get(INITIALISED))) {
             throw new Failure.Terminal("promote " + other.node(),
                     "it is initialised (status " + other.health().status()
@@ -196,10 +197,11 @@ public record SnapshotPromotion(VaultSettings.Cluster cluster, Documents documen
         journal.remember(INITIALISED, node.toString());
         // One share is enough, because the restore replaces these keys within a minute.
         Secret root = client.initialize(1, 1).rootToken();
-        require(deadline.within(UNSEAL).poll(POLL, () -> quietly(client).filter(h -> h.meaning() == NodeStatus.ACTIVE)),
-                () -> new Failure.Retryable("unseal the blank node " + node,
-                        "not active " + UNSEAL.toSeconds() + " s after it was initialised",
-                        "Look at its log. Its role needs access to the seal's key"));
+        if (!becomes(NodeStatus.ACTIVE, client, deadline)) {
+            throw new Failure.Retryable("unseal the blank node " + node,
+                    "not active " + UNSEAL.toSeconds() + " s after it was initialised",
+                    "Look at its log. Its role needs access to the seal's key");
+        }
         journal.remember("initMillis", millisSince(began, deadline));
         return root;
     }
@@ -269,45 +271,39 @@ public record SnapshotPromotion(VaultSettings.Cluster cluster, Documents documen
             wipe(node, deadline);
             throw e;
         }
-        require(deadline.within(RESTORE).poll(POLL, () -> active(client, snapshot)),
-                () -> new Failure.Retryable("restore " + snapshot.id() + " into " + node,
-                        "it isn't active with cluster id " + snapshot.clusterId() + "; its status is "
-                                + quietly(client).map(Health::status),
-                        "Look at the server's log. It doesn't start if it can't open the file of an audit device"));
+        if (deadline.within(RESTORE).poll(POLL, () -> active(client, snapshot)).isEmpty()) {
+            throw new Failure.Retryable("restore " + snapshot.id() + " into " + node,
+                    "it isn't active with cluster id " + snapshot.clusterId() + "; its status is "
+                            + answered(client::health).map(Health::status),
+                    "Look at the server's log. It doesn't start if it can't open the file of an audit device");
+        }
         journal.remember("restoreMillis", millisSince(began, deadline));
     }
 
     private void wipe(URI node, Deadline deadline) {
         List<Run> runs = commands.run(cluster, documents.wipe(), DOCUMENT);
-        VaultClient client = clients.at(cluster, node);
-        if (deadline.within(UNSEAL)
-                .poll(POLL, () -> quietly(client).filter(h -> h.meaning() == NodeStatus.NOT_INITIALISED))
-                .isEmpty()) {
+        if (!becomes(NodeStatus.NOT_INITIALISED, clients.at(cluster, node), deadline)) {
             throw new Failure.Retryable("wipe " + node,
                     "it isn't blank (501); " + documents.wipe() + " said " + said(runs),
                     "Wipe the node by hand: stop the server, empty its data, start it");
         }
     }
 
-    private static void require(Optional<?> seen, Supplier<Failure> otherwise) {
-        if (seen.isEmpty()) {
-            throw otherwise.get();
-        }
+    /** Waits until the node has {@code status}. Returns whether it got there in time. */
+    private static boolean becomes(NodeStatus status, VaultClient client, Deadline deadline) {
+        return deadline.within(UNSEAL)
+                .poll(POLL, () -> answered(client::health).filter(h -> h.meaning() == status))
+                .isPresent();
     }
 
     private static Optional<Health> active(VaultClient client, Manifest snapshot) {
-        return quietly(client).filter(health -> restored(health, snapshot));
+        return answered(client::health).filter(health -> restored(health, snapshot));
     }
 
     private static Optional<Instant> restarted(VaultClient client, Manifest snapshot, Optional<Instant> before) {
-        if (active(client, snapshot).isEmpty()) {
-            return Optional.empty();
-        }
-        try {
-            return client.leader().activeTime().filter(now -> !before.equals(Optional.of(now)));
-        } catch (Failure.Retryable e) {
-            return Optional.empty();
-        }
+        return active(client, snapshot).flatMap(_ -> answered(client::leader))
+                .flatMap(VaultClient.Leader::activeTime)
+                .filter(now -> !before.equals(Optional.of(now)));
     }
 
     private static boolean restored(Health health, Manifest snapshot) {
@@ -322,21 +318,16 @@ public record SnapshotPromotion(VaultSettings.Cluster cluster, Documents documen
     private Optional<NodeConfiguration> configuration() {
         List<Seen> seen = healths();
         return first(seen, h -> h.meaning() == NodeStatus.NOT_INITIALISED).or(() -> first(seen, h -> true))
-                .flatMap(it -> {
-                    try {
-                        return Optional
-                                .of(NodeConfiguration.UNKNOWN.saying(clients.at(cluster, it.node()).sealStatus()));
-                    } catch (Failure.Retryable e) {
-                        return Optional.empty();
-                    }
-                });
+                .flatMap(it -> answered(clients.at(cluster, it.node())::sealStatus))
+                .map(NodeConfiguration.UNKNOWN::saying);
     }
 
     private record Seen(URI node, Health health) {}
 
     /** The health of every node that answers. All are asked at once. */
     private List<Seen> healths() {
-        return Parallel.each(cluster.nodes(), node -> quietly(clients.at(cluster, node)).map(h -> new Seen(node, h)))
+        return Parallel
+                .each(cluster.nodes(), node -> answered(clients.at(cluster, node)::health).map(h -> new Seen(node, h)))
                 .stream()
                 .flatMap(Optional::stream)
                 .toList();
@@ -346,10 +337,10 @@ public record SnapshotPromotion(VaultSettings.Cluster cluster, Documents documen
         return seen.stream().filter(s -> condition.test(s.health())).findFirst();
     }
 
-    /** A node's health; empty while it doesn't answer, as during a restart. */
-    private static Optional<Health> quietly(VaultClient client) {
+    /** A node's answer; empty while it doesn't answer, as during a restart. */
+    private static <T> Optional<T> answered(Supplier<T> call) {
         try {
-            return Optional.of(client.health());
+            return Optional.of(call.get());
         } catch (Failure.Retryable e) {
             return Optional.empty();
         }

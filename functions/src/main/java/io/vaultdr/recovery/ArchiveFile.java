@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Downloads a snapshot's archive to a file and checks it. */
 public final class ArchiveFile {
@@ -24,7 +25,7 @@ public final class ArchiveFile {
      */
     public static Optional<String> fetch(Catalog catalog, Manifest snapshot, Path file) {
         try {
-            if (Files.exists(file) && wrong(snapshot, checked(file)).isEmpty()) {
+            if (Files.exists(file) && wrong(snapshot, file).isEmpty()) {
                 return Optional.empty();
             }
             if (!(catalog.find(snapshot) instanceof Catalog.Found.Here(InputStream bytes))) {
@@ -33,7 +34,7 @@ public final class ArchiveFile {
             try (bytes) {
                 Files.copy(bytes, file, StandardCopyOption.REPLACE_EXISTING);
             }
-            Optional<String> wrong = wrong(snapshot, checked(file));
+            Optional<String> wrong = wrong(snapshot, file);
             if (wrong.isPresent()) {
                 Files.deleteIfExists(file);
             }
@@ -44,18 +45,43 @@ public final class ArchiveFile {
         }
     }
 
-    private static Archive checked(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return Archive.check(in);
+    /** The file for an archive in {@code scratch}. Deletes other archives, which an earlier invocation left there. */
+    public static Path makeRoom(Path scratch, Manifest snapshot) {
+        Path file = in(scratch, snapshot);
+        try (Stream<Path> files = Files.list(Files.createDirectories(scratch))) {
+            files.filter(other -> other.toString().endsWith(".snap") && !other.equals(file))
+                    .forEach(ArchiveFile::delete);
+            return file;
+        } catch (IOException e) {
+            throw unusable(scratch, e);
         }
     }
 
-    private static Optional<String> wrong(Manifest snapshot, Archive archive) {
-        return switch (archive) {
-            case Archive.Bad bad -> Optional.of(bad.reason() + " at byte " + bad.offset());
-            case Archive.Sound sound when !sound.sha256().equals(snapshot.sha256()) ->
-                Optional.of("sha256 " + sound.sha256() + ", the manifest says another");
-            case Archive.Sound _ -> Optional.empty();
-        };
+    public static Path in(Path scratch, Manifest snapshot) {
+        return scratch.resolve(snapshot.id() + ".snap");
+    }
+
+    /** Deletes {@code file} if it exists. */
+    public static void delete(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            throw unusable(file, e);
+        }
+    }
+
+    private static Failure unusable(Path path, IOException e) {
+        return new Failure.Retryable("use scratch space at " + path, String.valueOf(e), "It is tried again", e);
+    }
+
+    private static Optional<String> wrong(Manifest snapshot, Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return switch (Archive.check(in)) {
+                case Archive.Bad bad -> Optional.of(bad.reason() + " at byte " + bad.offset());
+                case Archive.Sound sound when !sound.sha256().equals(snapshot.sha256()) ->
+                    Optional.of("sha256 " + sound.sha256() + ", the manifest says another");
+                case Archive.Sound _ -> Optional.empty();
+            };
+        }
     }
 }

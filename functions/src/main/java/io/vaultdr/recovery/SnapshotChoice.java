@@ -1,6 +1,8 @@
 package io.vaultdr.recovery;
 
+import io.vaultdr.model.Epoch;
 import io.vaultdr.runtime.VaultSettings.Failover.Prefer;
+import io.vaultdr.snapshot.Catalog;
 import io.vaultdr.snapshot.Manifest;
 import io.vaultdr.snapshot.Proof;
 import io.vaultdr.snapshot.Proof.Verdict;
@@ -10,25 +12,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The order in which a promotion tries snapshots.
  *
- * <table>
- * <caption>first to last, each newest first</caption>
- * <tr>
- * <th>prefer</th>
- * <th>order</th>
- * </tr>
- * <tr>
- * <td>PROVEN</td>
- * <td>the newest proven one · all others that aren't refuted · refuted ones</td>
- * </tr>
- * <tr>
- * <td>LESS_LOSS</td>
- * <td>all that aren't refuted · refuted ones</td>
- * </tr>
- * </table>
+ * <ol>
+ * <li>the newest proven one, if {@code PROVEN} is preferred;
+ * <li>all others that aren't refuted, newest first;
+ * <li>refuted ones, newest first.
+ * </ol>
  *
  * A proof that can't be read counts as none, because it must not stop a promotion. If a newer snapshot comes later in
  * the order, the reason names it: restoring this choice loses what the newer one has.
@@ -37,6 +30,22 @@ import java.util.stream.Collectors;
  * @param why the reason for its place, for the incident's record
  */
 public record SnapshotChoice(Manifest snapshot, String why) {
+    /** Usually enough; each manifest and each proof is a call to S3. */
+    public static final int FEW = 3;
+
+    /** Those of the newest {@code limit} snapshots that were taken of {@code lineage}, newest first. */
+    public static List<Manifest> candidates(Catalog catalog, Epoch lineage, int limit) {
+        return catalog.newest(limit).stream().filter(it -> it.lineage().equals(Optional.of(lineage))).toList();
+    }
+
+    /** The same, but only the newest {@link #FEW} if one of those is proven. */
+    public static List<Manifest> candidates(Catalog catalog, Epoch lineage, Proofs proofs, int limit) {
+        List<Manifest> few = candidates(catalog, lineage, FEW);
+        return few.stream().anyMatch(it -> proofs.readable(it.id()).filter(Proof::proven).isPresent())
+                ? few
+                : candidates(catalog, lineage, limit);
+    }
+
     /**
      * Orders {@code newestFirst}.
      *
@@ -58,11 +67,7 @@ public record SnapshotChoice(Manifest snapshot, String why) {
                 open.add(new SnapshotChoice(snapshot, why(proof, prefer) + newer("refuted", refuted)));
             }
         }
-        List<SnapshotChoice> all = new ArrayList<>();
-        proven.ifPresent(all::add);
-        all.addAll(open);
-        all.addAll(refuted);
-        return List.copyOf(all);
+        return Stream.of(proven.stream(), open.stream(), refuted.stream()).flatMap(it -> it).toList();
     }
 
     /**
@@ -82,11 +87,6 @@ public record SnapshotChoice(Manifest snapshot, String why) {
             }
         }
         return order(newestFirst, proofs, prefer).stream().findFirst();
-    }
-
-    /** Whether one of them is proven. */
-    public static boolean proven(List<Manifest> snapshots, Proofs proofs) {
-        return snapshots.stream().anyMatch(one -> proofs.readable(one.id()).filter(Proof::proven).isPresent());
     }
 
     private static String newer(String and, List<SnapshotChoice> choices) {

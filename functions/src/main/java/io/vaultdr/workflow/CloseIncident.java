@@ -8,13 +8,13 @@ import io.vaultdr.failover.VaultState;
 import io.vaultdr.failover.VaultState.Phase;
 import io.vaultdr.model.Failure;
 import io.vaultdr.model.Outcome;
-import io.vaultdr.model.Side;
 import io.vaultdr.model.StepName;
 import io.vaultdr.promotion.Capacity;
 
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -28,13 +28,12 @@ import java.util.Optional;
  */
 public record CloseIncident(Ledger ledger, Pager pager, Optional<Capacity> capacity, Optional<Capacity> home,
         Clock clock) {
-    /**
-     * Closes the incident of {@code input}.
-     */
     public Map<String, String> close(StepInput input) {
         Optional<String> failure = input.error();
         if (input.dryRun()) {
-            failure.ifPresent(CloseIncident::failed);
+            if (failure.isPresent()) {
+                throw new Failure.Terminal("rehearse the steps", failure.get(), "Fix what the step's log says");
+            }
             return Map.of("outcome", Outcome.COMPLETED.name(), "receivers", Integer.toString(pager.receivers()));
         }
         Incident incident = ledger.incident(input.epoch())
@@ -44,24 +43,13 @@ public record CloseIncident(Ledger ledger, Pager pager, Optional<Capacity> capac
             return answer(incident.outcome());
         }
         Outcome outcome = outcome(incident, ledger.state());
-        Incident ended = withFindings(incident, outcome, failure);
-        ended = resumeHome(resumeGroup(ended), outcome);
-        ended = page(ended, outcome);
+        Incident resumed = resumeHome(resumeGroup(withFindings(incident, outcome, failure)), outcome);
+        List<String> findings = page(resumed, outcome).findings();
         Instant now = clock.instant();
-        Incident last = ended;
-        ledger.updateBoth(input.epoch(), state -> state.withPhase(new Phase.Settled()), seen -> {
-            Incident next = seen;
-            for (String finding : last.findings()) {
-                next = next.withFinding(finding);
-            }
-            return next.closed(outcome, now);
-        });
+        ledger.updateBoth(input.epoch(), state -> state.withPhase(new Phase.Settled()),
+                seen -> seen.withFindings(findings).closed(outcome, now));
         ledger.note(now, input.epoch(), "closed", outcome.name());
         return answer(outcome);
-    }
-
-    private static void failed(String failure) {
-        throw new Failure.Terminal("rehearse the steps", failure, "Fix what the step's log says");
     }
 
     private static Map<String, String> answer(Outcome outcome) {
@@ -70,8 +58,7 @@ public record CloseIncident(Ledger ledger, Pager pager, Optional<Capacity> capac
 
     private static Outcome outcome(Incident incident, VaultState state) {
         // RedirectTraffic may have been killed after the clients were redirected.
-        boolean turned = state.serving() == Side.DR && state.lineage().equals(incident.epoch());
-        if (turned || finished(incident, StepName.REDIRECT_TRAFFIC)) {
+        if (state.failedOverBy(incident.epoch()) || incident.finished(StepName.REDIRECT_TRAFFIC).isPresent()) {
             return Outcome.COMPLETED;
         }
         StepRecord judge = incident.steps().get(StepName.JUDGE);
@@ -97,14 +84,14 @@ public record CloseIncident(Ledger ledger, Pager pager, Optional<Capacity> capac
         if (outcome == Outcome.FAILED && failure.isPresent()) {
             ended = ended.withFinding("The execution ended with the error " + failure.get());
         }
-        return outcome != Outcome.COMPLETED && finished(incident, StepName.FENCE)
+        return outcome != Outcome.COMPLETED && incident.finished(StepName.FENCE).isPresent()
                 ? ended.withFinding(afterFence(incident))
                 : ended;
     }
 
     /** Home's servers and a restored copy of them would revoke each other's leases. */
     private static String afterFence(Incident incident) {
-        if (finished(incident, StepName.PROMOTE)) {
+        if (incident.finished(StepName.PROMOTE).isPresent()) {
             return "DR has home's data, but clients were not redirected to it. Don't "
                     + "start home's servers now. Continue with the step that did not finish.";
         }
@@ -118,15 +105,10 @@ public record CloseIncident(Ledger ledger, Pager pager, Optional<Capacity> capac
     private Incident resumeGroup(Incident incident) {
         if (capacity.isEmpty()
                 || !(incident.steps().containsKey(StepName.GROW) || incident.steps().containsKey(StepName.PROMOTE))
-                || finished(incident, StepName.GROW)) {
+                || incident.finished(StepName.GROW).isPresent()) {
             return incident;
         }
-        try {
-            capacity.get().resumeTermination();
-            return incident;
-        } catch (Failure e) {
-            return incident.withFinding("The DR group still can't terminate instances: " + e.getMessage());
-        }
+        return resume(capacity.get(), "The DR group", incident);
     }
 
     /** While DR serves, home's stopped instances are kept, because people may need their data. */
@@ -138,11 +120,15 @@ public record CloseIncident(Ledger ledger, Pager pager, Optional<Capacity> capac
             return incident.withFinding("Home's group doesn't terminate or replace instances, so that their "
                     + "data is kept. Resume its processes when you bring home back.");
         }
+        return resume(home.get(), "Home's group", incident);
+    }
+
+    private static Incident resume(Capacity group, String name, Incident incident) {
         try {
-            home.get().resumeTermination();
+            group.resumeTermination();
             return incident;
         } catch (Failure e) {
-            return incident.withFinding("Home's group still can't terminate instances: " + e.getMessage());
+            return incident.withFinding(name + " still can't terminate instances: " + e.getMessage());
         }
     }
 
@@ -203,10 +189,5 @@ public record CloseIncident(Ledger ledger, Pager pager, Optional<Capacity> capac
         return Optional.ofNullable(incident.steps().get(StepName.VERIFY))
                 .map(verified -> verified.result().getOrDefault(Verify.SEALED, ""))
                 .filter(namespaces -> !namespaces.isEmpty());
-    }
-
-    private static boolean finished(Incident incident, StepName step) {
-        StepRecord record = incident.steps().get(step);
-        return record != null && record.finishedAt().isPresent();
     }
 }

@@ -2,7 +2,6 @@ package io.vaultdr.workflow;
 
 import io.vaultdr.failover.Approvals;
 import io.vaultdr.failover.Executions;
-import io.vaultdr.failover.Gate;
 import io.vaultdr.failover.Incident;
 import io.vaultdr.failover.Incident.Approval;
 import io.vaultdr.failover.Judgement;
@@ -29,35 +28,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * What people can do with a vault: status, pause, resume, approve, reject, fail over, return home. The ledger records
  * the name that a person gives and the request id, by which CloudTrail knows who it really was. If something isn't
  * possible now, the answer says why.
  */
-public final class Control {
+public record Control(VaultSettings vault, Ledger ledger, Supplier<Situation> situations, Executions executions,
+        Clock clock) {
     private static final int HISTORY = 20;
-
-    private final VaultSettings vault;
-    private final Ledger ledger;
-    private final Supplier<Situation> situations;
-    private final Approvals approvals;
-    private final Executions executions;
-    private final Clock clock;
-
-    /** Controls {@code vault}. */
-    public Control(VaultSettings vault, Ledger ledger, Supplier<Situation> situations, Executions executions,
-            Clock clock) {
-        this.vault = vault;
-        this.ledger = ledger;
-        this.situations = situations;
-        this.approvals = new Approvals(ledger, executions, clock);
-        this.executions = executions;
-        this.clock = clock;
-    }
 
     /** What people can ask for. */
     public enum Action {
@@ -122,7 +102,6 @@ public final class Control {
             Optional<Loss> predictedLoss, Optional<Instant> lastServed, Optional<Incident> incident,
             List<Ledger.HistoryLine> history) {}
 
-    /** Does what {@code request} asks for. */
     public Record act(Request request) {
         Optional<String> mistake = request.mistake();
         if (mistake.isPresent()) {
@@ -132,7 +111,7 @@ public final class Control {
             case STATUS -> status();
             case PAUSE -> pause(request);
             case RESUME -> resume(request);
-            case APPROVE, REJECT -> answer(request);
+            case APPROVE, REJECT -> approveOrReject(request);
             case FAILOVER -> failOver(request);
             case RETURNED -> returned(request);
         };
@@ -142,13 +121,11 @@ public final class Control {
         Situation situation = situations.get();
         Judgement judgement = judge(situation);
         VaultState state = situation.state();
-        Map<String, String> evidence = new TreeMap<>();
-        situation.evidence().forEach(e -> evidence.put(e.vantage(), e.line()));
         return new Status(Action.STATUS, Result.DONE, vault.vault().value(), state.stage(vault.stage()),
                 state.serving(), state.since(), state.epoch(), state.lineage(), state.phase(), state.pause(),
-                judgement.diagnosis().rule().name(), evidence, names(judgement.gates()), judgement.verdict().line(),
-                judgement.wouldHave().line(), situation.missing(), situation.predictedLoss(), situation.lastServed(),
-                situation.newestIncident(), ledger.history(HISTORY));
+                judgement.diagnosis().rule().name(), situation.evidenceLines(), judgement.gateNames(),
+                judgement.verdict().line(), judgement.wouldHave().line(), situation.missing(),
+                situation.predictedLoss(), situation.lastServed(), situation.newestIncident(), ledger.history(HISTORY));
     }
 
     private Answer pause(Request request) {
@@ -172,7 +149,7 @@ public final class Control {
         return answer(request, Result.DONE, paused ? "Resumed." : "It was not paused.");
     }
 
-    private Answer answer(Request request) {
+    private Answer approveOrReject(Request request) {
         Epoch newest = ledger.state().epoch();
         Epoch epoch = request.epoch().orElse(newest);
         if (!epoch.equals(newest)) {
@@ -180,6 +157,7 @@ public final class Control {
                     + " is not the newest one, which is " + vault.vault() + "-" + newest + ".");
         }
         boolean approve = request.action() == Action.APPROVE;
+        Approvals approvals = new Approvals(ledger, executions, clock);
         Approvals.Answer taken = approve
                 ? approvals.approve(epoch, request.by(), request.requestId())
                 : approvals.reject(epoch, request.by(), request.requestId());
@@ -216,24 +194,20 @@ public final class Control {
             return answer(request, Result.REFUSED, "DR already serves.");
         }
         Judgement judgement = judge(situation);
-        List<String> overridden = new ArrayList<>(names(judgement.gates()));
+        List<String> overridden = new ArrayList<>(judgement.gateNames());
         if (!judgement.diagnosis().rule().mayFailOver()) {
             overridden.addFirst(judgement.diagnosis().rule().name());
         }
         Instant now = clock.instant();
         Loss loss = situation.predictedLoss().orElse(new Loss(Duration.ZERO, OptionalLong.empty()));
-        Map<String, String> evidence = new TreeMap<>();
-        situation.evidence().forEach(e -> evidence.put(e.vantage(), e.line()));
+        List<String> findings = new ArrayList<>(situation.effects());
+        findings.addFirst("Requested by " + request.by() + ": " + request.reason());
         Incident incident = new Incident(vault.vault(), state.epoch().next(), now, request.by(),
-                judgement.diagnosis().rule().name(), evidence, names(judgement.gates()), overridden,
+                judgement.diagnosis().rule().name(), situation.evidenceLines(), judgement.gateNames(), overridden,
                 new Verdict.FailOver().line(), judgement.wouldHave().line(), loss, situation.lastServed(),
-                new Approval.Approved(request.by(), now, request.requestId(), loss), Map.of(), Optional.empty(), Stream
-                        .concat(Stream.of("Requested by " + request.by() + ": " + request.reason()),
-                                situation.effects().stream())
-                        .toList(),
-                Outcome.OPEN, Optional.empty(), 0);
-        Optional<Incident> opened = ledger.open(state, incident);
-        if (opened.isEmpty()) {
+                new Approval.Approved(request.by(), now, request.requestId(), loss), Map.of(), Optional.empty(),
+                findings, Outcome.OPEN, Optional.empty(), 0);
+        if (ledger.open(state, incident).isEmpty()) {
             return answer(request, Result.REFUSED,
                     "The vault changed at the same moment. Check its status and try again.");
         }
@@ -280,10 +254,6 @@ public final class Control {
 
     private Judgement judge(Situation situation) {
         return Judgement.of(situation, vault.stage(), vault.failover().orElseThrow());
-    }
-
-    private static List<String> names(List<Gate> gates) {
-        return gates.stream().map(Gate::name).toList();
     }
 
     private void note(Request request, Epoch epoch, String event) {

@@ -1,6 +1,5 @@
 package io.vaultdr.workflow;
 
-import io.vaultdr.failover.Incident;
 import io.vaultdr.failover.Incident.StepRecord;
 import io.vaultdr.model.Failure;
 import io.vaultdr.model.StepName;
@@ -58,14 +57,14 @@ public record Fence(VaultSettings vault, NodeCommands commands, List<QuarantineM
         if (work.dryRun()) {
             return Map.of(FENCED, "dry run", HOME, seen());
         }
-        List<Supplier<List<String>>> cuts = new ArrayList<>();
-        cuts.add(this::stop);
-        marks.forEach(mark -> cuts.add(() -> mark(mark, work)));
-        group.ifPresent(it -> cuts.add(() -> suspend(it)));
-        List<List<String>> missed = Parallel.each(cuts, Supplier::get);
+        List<Supplier<List<String>>> measures = new ArrayList<>();
+        measures.add(this::stop);
+        marks.forEach(mark -> measures.add(() -> mark(mark, work)));
+        group.ifPresent(it -> measures.add(() -> suspend(it)));
+        List<List<String>> missed = Parallel.each(measures, Supplier::get);
         List<String> problems = missed.stream().flatMap(List::stream).toList();
         if (!problems.isEmpty()) {
-            work.change(incident -> with(incident, problems));
+            work.change(incident -> incident.withFindings(problems));
         }
         if (problems.isEmpty() && "no".equals(work.remembered().get(FENCED))) {
             work.addFinding("Home is fenced now. What failed before has worked.");
@@ -113,14 +112,6 @@ public record Fence(VaultSettings vault, NodeCommands commands, List<QuarantineM
         } catch (Failure e) {
             return List.of("Home's group may replace the instances that were stopped: " + e.getMessage());
         }
-    }
-
-    private static Incident with(Incident incident, List<String> findings) {
-        Incident all = incident;
-        for (String finding : findings) {
-            all = all.withFinding(finding);
-        }
-        return all;
     }
 
     private static List<String> mark(QuarantineMark mark, Work work) {

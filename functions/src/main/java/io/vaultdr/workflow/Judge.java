@@ -16,7 +16,6 @@ import io.vaultdr.runtime.VaultSettings.Stage;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -63,7 +62,7 @@ public record Judge(VaultSettings vault, Supplier<Situation> situations, Clock c
         Situation situation = situations.get().judging(epoch);
         Judgement judgement = Judgement.of(situation, vault.stage(), vault.failover().orElseThrow());
         Decision decision = steppedDown(situation.state(), work) ? Decision.REJECTED
-                : work.dryRun() ? rehearse(work)
+                : work.dryRun() ? dryRun(work)
                 : decide(judgement, work);
         return Map.of(DECISION, decision.name(), "diagnosis", judgement.diagnosis().rule().name(), "verdict",
                 judgement.verdict().line());
@@ -81,7 +80,7 @@ public record Judge(VaultSettings vault, Supplier<Situation> situations, Clock c
         return true;
     }
 
-    private static Decision rehearse(Work work) {
+    private static Decision dryRun(Work work) {
         return work.incident().approval() instanceof Approval.NotNeeded ? Decision.ASK : Decision.PROCEED;
     }
 
@@ -139,6 +138,6 @@ public record Judge(VaultSettings vault, Supplier<Situation> situations, Clock c
     }
 
     private static boolean fenced(Work work) {
-        return work.record(StepName.FENCE).map(StepRecord::finishedAt).filter(Optional::isPresent).isPresent();
+        return work.incident().finished(StepName.FENCE).isPresent();
     }
 }

@@ -32,9 +32,7 @@ import io.vaultdr.vault.Login;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,7 +44,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Restores a snapshot of home into a blank DR node. If no node is running, the first one is started
@@ -80,9 +77,6 @@ public record Promote(Ledger ledger, Catalog catalog, Proofs proofs, Optional<Pi
 
     private static final String LOGIN = "login-";
 
-    /** Usually enough; each manifest is a call to S3. */
-    private static final int NEWEST = 3;
-
     /** Longer than the time-out of Fence in the state machine. */
     private static final Duration FENCING = Duration.ofMinutes(6);
 
@@ -109,7 +103,10 @@ public record Promote(Ledger ledger, Catalog catalog, Proofs proofs, Optional<Pi
         }
         Epoch lineage = ledger.state().lineage();
         Optional<Manifest> begun = Optional.ofNullable(work.remembered().get(SNAPSHOT))
-                .flatMap(id -> find(candidates(LOOK_BACK, lineage), id));
+                .flatMap(id -> SnapshotChoice.candidates(catalog, lineage, LOOK_BACK)
+                        .stream()
+                        .filter(it -> it.id().equals(id))
+                        .findFirst());
         // A dry run hasn't restored anything, and a pilot light has no node yet.
         if (begun.isPresent() && !work.dryRun() && promotion.findNode(begun.get(),
                 work.deadline()) instanceof SnapshotPromotion.DrNode.Restored restored) {
@@ -127,7 +124,7 @@ public record Promote(Ledger ledger, Catalog catalog, Proofs proofs, Optional<Pi
                 : promotion.node(work.deadline());
         Map<String, String> unfit = new LinkedHashMap<>();
         Chosen chosen = choose(first(lineage, seen), seen, work, node, unfit)
-                .or(() -> choose(candidates(LOOK_BACK, lineage), seen, work, node, unfit))
+                .or(() -> choose(SnapshotChoice.candidates(catalog, lineage, LOOK_BACK), seen, work, node, unfit))
                 .orElseThrow(() -> noneIsSound(lineage, unfit));
         unfit.forEach((why, id) -> work.addFinding("Snapshot " + id + " and others like it are skipped. " + why));
         work.addFinding("Snapshot " + chosen.snapshot().id() + " is chosen: " + chosen.why() + ".");
@@ -146,7 +143,7 @@ public record Promote(Ledger ledger, Catalog catalog, Proofs proofs, Optional<Pi
                         "the DR node can't restore the newest snapshot. " + String.join(" ", unfit.keySet()),
                         "Until that is fixed, a failover restores the older " + chosen.snapshot().id());
             }
-            return rehearsed(chosen.snapshot(), work.deadline());
+            return dryRun(chosen.snapshot(), work.deadline());
         }
         work.remember(SNAPSHOT, chosen.snapshot().id());
         URI promoted = promotion.promote(chosen.snapshot(), chosen.archive(), () -> awaitFence(work), work,
@@ -168,7 +165,7 @@ public record Promote(Ledger ledger, Catalog catalog, Proofs proofs, Optional<Pi
         }
     }
 
-    private Optional<StepRecord> fenced(Epoch epoch) {
+    private Optional<Map<String, String>> fenced(Epoch epoch) {
         Optional<Incident> read;
         try {
             read = ledger.incident(epoch);
@@ -176,16 +173,16 @@ public record Promote(Ledger ledger, Catalog catalog, Proofs proofs, Optional<Pi
             LOG.warn("The ledger doesn't say yet whether Fence is done: {}", e.getMessage());
             return Optional.empty();
         }
-        Incident seen = read.filter(it -> it.outcome() == Outcome.OPEN)
+        return read.filter(it -> it.outcome() == Outcome.OPEN)
                 .orElseThrow(() -> new Ledger.StaleEpochException(
-                        "promote in incident " + epoch + ": it was closed before Fence was done"));
-        return Optional.ofNullable(seen.steps().get(StepName.FENCE)).filter(it -> it.finishedAt().isPresent());
+                        "promote in incident " + epoch + ": it was closed before Fence was done"))
+                .finished(StepName.FENCE);
     }
 
-    private Map<String, String> rehearsed(Manifest snapshot, Deadline deadline) {
+    private Map<String, String> dryRun(Manifest snapshot, Deadline deadline) {
         if (pilotLight.isPresent()) {
             return Map.of(DECISION, "DONE", SNAPSHOT, snapshot.id(), "desired",
-                    Integer.toString(pilotLight.get().rehearse()));
+                    Integer.toString(pilotLight.get().dryRun()));
         }
         if (promotion.findNode(snapshot, deadline) instanceof SnapshotPromotion.DrNode.Blank blank) {
             return Map.of(DECISION, "DONE", SNAPSHOT, snapshot.id(), NODE, blank.node().toString(), "configuration",
@@ -213,7 +210,7 @@ public record Promote(Ledger ledger, Catalog catalog, Proofs proofs, Optional<Pi
                 + ". Tokens, secret ids and leases that were created after it don't exist any more.");
         work.addFinding("Valid again: tokens, secret ids, leases and secrets that were revoked or deleted after "
                 + snapshot.takenAt() + ". Revoke them again if that matters.");
-        delete(scratch.resolve(snapshot.id() + ".snap"));
+        ArchiveFile.delete(ArchiveFile.in(scratch, snapshot));
         Map<String, String> result = new TreeMap<>();
         result.put(DECISION, "DONE");
         result.put(SNAPSHOT, snapshot.id());
@@ -236,8 +233,8 @@ public record Promote(Ledger ledger, Catalog catalog, Proofs proofs, Optional<Pi
 
     /** The version of a login's secret that the promoted cluster knows. */
     static Optional<String> login(Work work, Login.Intent intent) {
-        return work.record(StepName.PROMOTE)
-                .flatMap(record -> Optional.ofNullable(record.result().get(LOGIN + intent)));
+        return Optional.ofNullable(work.incident().steps().get(StepName.PROMOTE))
+                .map(it -> it.result().get(LOGIN + intent));
     }
 
     /**
@@ -276,21 +273,9 @@ public record Promote(Ledger ledger, Catalog catalog, Proofs proofs, Optional<Pi
 
     /** The newest few, if the preferred one is among them; otherwise more. */
     private List<Manifest> first(Epoch lineage, Proofs seen) {
-        List<Manifest> few = candidates(NEWEST, lineage);
-        return settings.prefer() == Prefer.LESS_LOSS || SnapshotChoice.proven(few, seen)
-                ? few
-                : candidates(LOOK_BACK, lineage);
-    }
-
-    private List<Manifest> candidates(int limit, Epoch lineage) {
-        return catalog.newest(limit)
-                .stream()
-                .filter(snapshot -> snapshot.lineage().equals(Optional.of(lineage)))
-                .toList();
-    }
-
-    private static Optional<Manifest> find(List<Manifest> candidates, String id) {
-        return candidates.stream().filter(snapshot -> snapshot.id().equals(id)).findFirst();
+        return settings.prefer() == Prefer.LESS_LOSS
+                ? SnapshotChoice.candidates(catalog, lineage, SnapshotChoice.FEW)
+                : SnapshotChoice.candidates(catalog, lineage, seen, LOOK_BACK);
     }
 
     /**
@@ -307,8 +292,7 @@ public record Promote(Ledger ledger, Catalog catalog, Proofs proofs, Optional<Pi
                 unfit.putIfAbsent(never.get().sentence(), candidate.id());
                 continue;
             }
-            Path file = scratch.resolve(candidate.id() + ".snap");
-            keepOnly(file);
+            Path file = ArchiveFile.makeRoom(scratch, candidate);
             // A dry run a moment ago has often left the file there.
             Optional<String> wrong = ArchiveFile.fetch(catalog, candidate, file);
             if (wrong.isEmpty()) {
@@ -329,31 +313,5 @@ public record Promote(Ledger ledger, Catalog catalog, Proofs proofs, Optional<Pi
                 "choose a snapshot to restore", "none of the newest " + LOOK_BACK + " in " + catalog.region()
                         + " is undamaged and of lineage " + lineage,
                 "Restore by hand from another bucket or version: docs/runbooks/restore-by-hand.md");
-    }
-
-    /** Deletes other snapshots, which an earlier invocation left in the scratch space. */
-    private void keepOnly(Path file) {
-        try {
-            Files.createDirectories(scratch);
-            try (Stream<Path> files = Files.list(scratch)) {
-                files.filter(other -> other.toString().endsWith(".snap"))
-                        .filter(other -> !other.equals(file))
-                        .forEach(Promote::delete);
-            }
-        } catch (IOException e) {
-            throw scratchFailure(scratch, e);
-        }
-    }
-
-    private static void delete(Path file) {
-        try {
-            Files.deleteIfExists(file);
-        } catch (IOException e) {
-            throw scratchFailure(file, e);
-        }
-    }
-
-    private static Failure scratchFailure(Path file, IOException e) {
-        return new Failure.Retryable("use scratch space at " + file, String.valueOf(e), "It is tried again", e);
     }
 }

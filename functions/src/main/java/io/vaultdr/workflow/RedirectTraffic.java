@@ -2,12 +2,10 @@ package io.vaultdr.workflow;
 
 import io.vaultdr.failover.Ledger;
 import io.vaultdr.failover.Pager;
-import io.vaultdr.failover.VaultState;
 import io.vaultdr.model.Epoch;
 import io.vaultdr.model.Failure;
 import io.vaultdr.model.Side;
 import io.vaultdr.model.StepName;
-import io.vaultdr.runtime.Deadline;
 import io.vaultdr.runtime.Parallel;
 import io.vaultdr.traffic.TrafficFlag;
 import io.vaultdr.traffic.WeightedRecords;
@@ -57,7 +55,7 @@ public record RedirectTraffic(Ledger ledger, List<TrafficFlag> flags, Optional<W
                 throw new Ledger.StaleEpochException(
                         "redirect clients in epoch " + epoch + ": the epoch is " + state.epoch());
             }
-            return serves(state, epoch) ? state : state.served(Side.DR, clock.instant(), epoch);
+            return state.failedOverBy(epoch) ? state : state.served(Side.DR, clock.instant(), epoch);
         });
         work.remember(FLAGGED_AT, raisedAt.orElseGet(clock::instant).toString());
         records.ifPresent(r -> result.put("weights", turn(r, work)));
@@ -71,10 +69,6 @@ public record RedirectTraffic(Ledger ledger, List<TrafficFlag> flags, Optional<W
         } catch (Failure.Retryable | Failure.OutcomeUnknown away) {
             return "unknown, but the flag alone would redirect clients: " + away.getMessage();
         }
-    }
-
-    private static boolean serves(VaultState state, Epoch epoch) {
-        return state.serving() == Side.DR && state.lineage().equals(epoch);
     }
 
     /** When a flag was raised, or why it wasn't. */
@@ -115,8 +109,7 @@ public record RedirectTraffic(Ledger ledger, List<TrafficFlag> flags, Optional<W
             if (weighted.read().turnedTo(Side.DR)) {
                 return "already turned";
             }
-            Deadline limit = work.deadline().within(IN_SYNC);
-            weighted.turnTo(Side.DR, limit);
+            weighted.turnTo(Side.DR, work.deadline().within(IN_SYNC));
             return "turned";
         } catch (Failure e) {
             String finding = "The DNS weights could not be changed. The traffic flag alone redirects clients: "

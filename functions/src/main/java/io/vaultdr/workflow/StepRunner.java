@@ -6,22 +6,18 @@ import io.vaultdr.failover.Incident.StepRecord;
 import io.vaultdr.failover.Ledger;
 import io.vaultdr.failover.VaultState.Phase;
 import io.vaultdr.model.Epoch;
-import io.vaultdr.model.Failure;
 import io.vaultdr.model.Loss;
 import io.vaultdr.model.Outcome;
-import io.vaultdr.model.Secret;
 import io.vaultdr.model.StepName;
 import io.vaultdr.runtime.Deadline;
 
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.UnaryOperator;
 
 /**
  * Runs a step of an incident once, even if it is called more often. It writes into the ledger that the step begins,
@@ -34,20 +30,11 @@ import java.util.function.UnaryOperator;
  * <li>If a newer attempt has begun, this one can't write any more.
  * </ul>
  */
-public final class StepRunner {
-    private final Ledger ledger;
-    private final Clock clock;
-
-    /** Runs steps under {@code ledger}. */
-    public StepRunner(Ledger ledger, Clock clock) {
-        this.ledger = ledger;
-        this.clock = clock;
-    }
-
+public record StepRunner(Ledger ledger, Clock clock) {
     /** Runs {@code step} for {@code input} and gives its answer. */
     public Map<String, String> run(Step step, StepInput input, Deadline deadline) {
         if (input.dryRun()) {
-            return step.perform(new Running(step.name(), dryIncident(input), input, deadline));
+            return step.perform(new Work(ledger, step.name(), dryIncident(input), input, deadline));
         }
         Incident incident;
         try {
@@ -60,27 +47,17 @@ public final class StepRunner {
         if (before.isPresent()) {
             return before.get();
         }
-        Running work = new Running(step.name(), incident, input, deadline);
+        Work work = new Work(ledger, step.name(), incident, input, deadline);
+        Map<String, String> result;
         try {
-            work.result.putAll(step.perform(work));
+            result = step.perform(work);
         } catch (Ledger.StaleEpochException e) {
             throw e;
         } catch (RuntimeException e) {
-            record(work, e);
+            work.fail(e);
             throw e;
         }
-        work.write(Optional.of(clock.instant()), Optional.empty());
-        return Map.copyOf(work.result);
-    }
-
-    private static void record(Running work, RuntimeException e) {
-        // Our own failures never hold a secret. The messages of other exceptions might.
-        String text = e instanceof Failure ? String.valueOf(e.getMessage()) : e.getClass().getName();
-        try {
-            work.write(Optional.empty(), Optional.of(text));
-        } catch (RuntimeException unwritten) {
-            e.addSuppressed(unwritten);
-        }
+        return work.finish(result, clock.instant());
     }
 
     /** The step's final answer. */
@@ -115,85 +92,5 @@ public final class StepRunner {
                 // Judge sees by it whether AskApproval has already run.
                 input.asked() ? new Approval.Released(clock.instant()) : new Approval.NotNeeded(), Map.of(),
                 Optional.empty(), List.of(), Outcome.OPEN, Optional.empty(), 0);
-    }
-
-    /** A running step. A dry run writes nothing into the ledger. */
-    private final class Running implements Work {
-        private final StepName step;
-        private final int attempt;
-        private final StepInput input;
-        private final Deadline deadline;
-        private final Map<String, String> result = new HashMap<>();
-        private Incident incident;
-
-        Running(StepName step, Incident incident, StepInput input, Deadline deadline) {
-            this.step = step;
-            this.incident = incident;
-            this.input = input;
-            this.deadline = deadline;
-            this.attempt = input.dryRun() ? 1 : own(incident).attempts();
-            if (!input.dryRun()) {
-                result.putAll(own(incident).result());
-            }
-        }
-
-        @Override
-        public Incident incident() {
-            return incident;
-        }
-
-        @Override
-        public boolean dryRun() {
-            return input.dryRun();
-        }
-
-        @Override
-        public Deadline deadline() {
-            return deadline;
-        }
-
-        @Override
-        public Optional<Secret> taskToken() {
-            return input.taskToken();
-        }
-
-        @Override
-        public void change(UnaryOperator<Incident> change) {
-            incident = dryRun() ? change.apply(incident) : ledger.update(incident, seen -> change.apply(mine(seen)));
-        }
-
-        private Incident mine(Incident seen) {
-            if (own(seen).attempts() != attempt) {
-                throw new Ledger.StaleEpochException(
-                        "%s of %s: a newer attempt has begun than %d".formatted(step, seen.id(), attempt));
-            }
-            return seen;
-        }
-
-        @Override
-        public Map<String, String> remembered() {
-            return Map.copyOf(result);
-        }
-
-        @Override
-        public void remember(Map<String, String> facts) {
-            result.putAll(facts);
-            if (!dryRun()) {
-                write(Optional.empty(), Optional.empty());
-            }
-        }
-
-        private void write(Optional<Instant> finishedAt, Optional<String> failure) {
-            change(seen -> seen.withStep(step,
-                    new StepRecord(attempt, own(seen).startedAt(), finishedAt, Map.copyOf(result), failure)));
-        }
-
-        private StepRecord own(Incident incident) {
-            StepRecord record = incident.steps().get(step);
-            if (record == null) {
-                throw new Ledger.StaleEpochException(step + " of " + incident.id() + ": not begun");
-            }
-            return record;
-        }
     }
 }

@@ -1,6 +1,5 @@
 package io.vaultdr.workflow;
 
-import io.vaultdr.failover.Incident.StepRecord;
 import io.vaultdr.model.Failure;
 import io.vaultdr.model.Secret;
 import io.vaultdr.model.StepName;
@@ -48,9 +47,8 @@ public record Verify(VaultSettings.Cluster cluster, LeaderFinder leaders, Login 
             login.check(cluster, Login.Intent.VERIFY);
             return Map.of("nodes", leaders.find(cluster, LOOK).toString());
         }
-        Map<String, String> promoted = work.record(StepName.PROMOTE)
-                .filter(record -> record.finishedAt().isPresent())
-                .map(StepRecord::result)
+        Map<String, String> promoted = work.incident()
+                .finished(StepName.PROMOTE)
                 .orElseThrow(() -> new Failure.Terminal("verify the promotion", "Promote isn't done",
                         "Run the steps in their order"));
         VaultClient node = work.deadline().within(LEADER).poll(POLL, this::active).orElseThrow(this::noneActive);

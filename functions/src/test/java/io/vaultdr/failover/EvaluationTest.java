@@ -349,7 +349,7 @@ class EvaluationTest {
     }
 
     @Test
-    void failoverThatGoesOnAfterAStepDownIsToldOnce() {
+    void failoverThatGoesOnAfterAStepDownIsPagedOnce() {
         all(Observation.Evidence.REACHED, 30);
         outsideSilent(12);
         evaluate(Stage.AUTOMATIC);
@@ -424,7 +424,7 @@ class EvaluationTest {
     }
 
     @Test
-    void answerThatTheExecutionWasNotToldIsToldByTheNextMinute() {
+    void anAnswerThatTheExecutionMissedReachesItWithinAMinute() {
         waiting(Stage.APPROVAL);
         answered();
         outsideSilent(6);

@@ -74,7 +74,7 @@ class SnapshotChoiceTest {
         }
         List<String> read = new ArrayList<>();
         SnapshotChoice.first(snapshots(3), counted(proofs("PPP"), read), Prefer.LESS_LOSS);
-        assertEquals(List.of("0", "0"), read, "looked at, then told why");
+        assertEquals(List.of("0", "0"), read, "read to choose, then for the reason");
     }
 
     private static Proofs counted(Proofs bucket, List<String> read) {

@@ -161,7 +161,7 @@ class ControlTest {
     }
 
     @Test
-    void badInputIsToldWhatWasReadAndExpected() {
+    void theAnswerToBadInputSaysWhatWasReadAndExpected() {
         Answer answer = answer(send(OPERATE, Map.of("action", "explode")));
 
         assertEquals(Result.INVALID, answer.result());

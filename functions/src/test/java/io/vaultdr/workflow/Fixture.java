@@ -34,7 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** A vault, its ledger with an open incident, and stand-ins that write down what they were told. */
+/** A vault, its ledger with an open incident, and stand-ins that record their calls. */
 final class Fixture {
     static final Instant NOW = Instant.parse("2026-03-01T03:00:00Z");
     static final Clock CLOCK = Clock.fixed(NOW, ZoneOffset.UTC);
@@ -128,9 +128,9 @@ final class Fixture {
         return new Loss(Duration.ofSeconds(seconds), OptionalLong.empty());
     }
 
-    /** A group that writes down what it was told, or doesn't answer. */
+    /** A group that records its calls, or doesn't answer. */
     static final class Group implements Capacity {
-        final List<String> told = new ArrayList<>();
+        final List<String> calls = new ArrayList<>();
         boolean away;
 
         @Override
@@ -157,7 +157,7 @@ final class Fixture {
             if (away) {
                 throw new Failure.Retryable("ask the group", "silence", "Try again");
             }
-            told.add(what);
+            calls.add(what);
         }
     }
 

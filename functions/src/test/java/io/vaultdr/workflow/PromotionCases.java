@@ -132,23 +132,23 @@ abstract class PromotionCases {
                 REGION, 1);
     }
 
-    /** A group that keeps what it was told. */
-    abstract static class Told implements Capacity {
-        final List<String> told = new ArrayList<>();
+    /** A group that records its calls. */
+    abstract static class RecordingGroup implements Capacity {
+        final List<String> calls = new ArrayList<>();
 
         @Override
         public void suspendTermination() {
-            told.add("suspend");
+            calls.add("suspend");
         }
 
         @Override
         public void resumeTermination() {
-            told.add("resume");
+            calls.add("resume");
         }
     }
 
     /** A group without instances. */
-    final class Unlit extends Told {
+    final class Unlit extends RecordingGroup {
         boolean dies;
         private int desired;
 
@@ -159,7 +159,7 @@ abstract class PromotionCases {
 
         @Override
         public void want(int instances) {
-            told.add("want " + instances);
+            calls.add("want " + instances);
             if (dies) {
                 throw new Killed();
             }
@@ -285,7 +285,7 @@ abstract class PromotionCases {
     }
 
     /** The group: what it launches are the two servers that wait. */
-    final class Group extends Told {
+    final class Group extends RecordingGroup {
         @Override
         public Size size() {
             return new Size(1, 5);
@@ -293,7 +293,7 @@ abstract class PromotionCases {
 
         @Override
         public void want(int instances) {
-            told.add("want " + instances);
+            calls.add("want " + instances);
             standby.nodes().subList(1, instances).forEach(BaoServer::start);
         }
     }

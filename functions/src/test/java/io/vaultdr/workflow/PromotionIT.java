@@ -51,7 +51,7 @@ class PromotionIT extends PromotionCases {
         Group group = new Group();
         Map<String, String> grown = run(new Grow(dr, group, leaders, login()));
         assertEquals("3", grown.get("voters"));
-        assertEquals(List.of("suspend", "want 3", "resume"), group.told);
+        assertEquals(List.of("suspend", "want 3", "resume"), group.calls);
         assertEquals(promoted, run(promote(clients, this::command)));
     }
 
@@ -194,6 +194,6 @@ class PromotionIT extends PromotionCases {
                 .run(promote(Optional.of(group), clients, this::command), Fixture.dryRun(), deadline());
 
         assertEquals("0", answer.get("desired"));
-        assertEquals(List.of(), group.told);
+        assertEquals(List.of(), group.calls);
     }
 }

@@ -149,13 +149,13 @@ class PromotionTroubleIT extends PromotionCases {
         Unlit group = new Unlit();
         group.dies = true;
         assertThrows(Killed.class, () -> run(promote(Optional.of(group), clients, this::command)));
-        assertEquals(List.of("suspend", "want 1"), group.told);
+        assertEquals(List.of("suspend", "want 1"), group.calls);
         group.dies = false;
 
         Map<String, String> promoted = run(promote(Optional.of(group), clients, this::command));
 
         assertEquals("DONE", promoted.get(Promote.DECISION));
-        assertEquals(List.of("suspend", "want 1", "suspend", "want 1"), group.told);
+        assertEquals(List.of("suspend", "want 1", "suspend", "want 1"), group.calls);
         Map<String, String> journal = Optional.ofNullable(incident().steps().get(StepName.PROMOTE))
                 .orElseThrow()
                 .result();

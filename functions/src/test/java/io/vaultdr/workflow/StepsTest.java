@@ -291,12 +291,12 @@ class StepsTest {
     void homesGroupKeepsWhatFenceStopsAndIsLetGoWhereHomeGoesOnServing() {
         fixture.open(new Approval.NotNeeded());
         fixture.run(fence((c, d, l) -> List.of(new Run("i-1", Result.SUCCEEDED, "Success"))));
-        assertEquals(List.of("suspend"), fixture.home.told);
+        assertEquals(List.of("suspend"), fixture.home.calls);
 
         assertEquals("FAILED", close().get("outcome"));
 
-        assertEquals(List.of("suspend", "resume"), fixture.home.told);
-        assertEquals(List.of(), fixture.dr.told);
+        assertEquals(List.of("suspend", "resume"), fixture.home.calls);
+        assertEquals(List.of(), fixture.dr.calls);
     }
 
     @Test
@@ -307,7 +307,7 @@ class StepsTest {
 
         assertEquals("COMPLETED", close().get("outcome"));
 
-        assertEquals(List.of(), fixture.home.told);
+        assertEquals(List.of(), fixture.home.calls);
         assertTrue(fixture.incident().findings().toString().contains("Home's group doesn't terminate or replace"),
                 () -> fixture.incident().findings().toString());
     }
@@ -334,7 +334,7 @@ class StepsTest {
 
         close();
 
-        assertEquals(List.of("resume"), fixture.dr.told);
+        assertEquals(List.of("resume"), fixture.dr.calls);
     }
 
     @Test
