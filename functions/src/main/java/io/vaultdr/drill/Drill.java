@@ -152,7 +152,7 @@ public record Drill(VaultSettings vault, DrillSettings settings, Ports ports, Va
         if (state.arrivedAt().isEmpty()) {
             return ports.commitTimes()
                     .committedAt(id)
-                    .map(at -> wanted(id)
+                    .map(at -> provable(id)
                             ? look(state.arrived(at), run)
                             : state.arrived(at).ended(Outcome.REFUSED, STEPPED_DOWN))
                     .orElseGet(() -> waited(state, required(state.invokedAt(), "invokedAt"), ARRIVAL,
@@ -164,7 +164,7 @@ public record Drill(VaultSettings vault, DrillSettings settings, Ports ports, Va
                 : proof(state, run, id, state.arrivedAt().get());
     }
 
-    private boolean wanted(String id) {
+    private boolean provable(String id) {
         return ports.store().committed(id).filter(snapshot -> !snapshot.provable()).isEmpty();
     }
 
@@ -209,7 +209,7 @@ public record Drill(VaultSettings vault, DrillSettings settings, Ports ports, Va
         byte[] stored = ports.reports()
                 .read(run.key())
                 .orElseGet(() -> ports.reports()
-                        .writeOnce(run.key(), bytes(report(state, run, versions)), "application/json"));
+                        .writeOnce(run.key(), ReportCheck.bytes(report(state, run, versions)), "application/json"));
         DrillReport report = parse(stored, run);
         sign(run.key(), stored);
         String page = run.key().replace(".json", ".html");
@@ -219,10 +219,6 @@ public record Drill(VaultSettings vault, DrillSettings settings, Ports ports, Va
             metrics.publish(List.of(Measure.count("DrillFailed", report.outcome() == Outcome.MET ? 0 : 1)));
         }
         return new Closed(report.outcome(), ports.reports().place(run.key()), report.findings());
-    }
-
-    private static byte[] bytes(DrillReport report) {
-        return ReportCheck.bytes(ReportCheck.canonical(report));
     }
 
     private void sign(String key, byte[] stored) {
@@ -236,7 +232,7 @@ public record Drill(VaultSettings vault, DrillSettings settings, Ports ports, Va
     private DrillReport report(DrillState state, Run run, Map<String, String> versions) {
         List<String> findings = new ArrayList<>();
         state.why().ifPresent(findings::add);
-        state.failure().map(Drill::words).ifPresent(findings::add);
+        state.failure().ifPresent(caught -> findings.add("The drill itself failed: " + message(caught)));
         Optional<Manifest> snapshot = state.snapshot()
                 .filter(_ -> state.arrivedAt().isPresent())
                 .flatMap(ports.store()::committed);
@@ -261,18 +257,16 @@ public record Drill(VaultSettings vault, DrillSettings settings, Ports ports, Va
     }
 
     /** Our own failures never hold a secret. Of other exceptions only the name is shown. */
-    private static String words(DrillState.Caught caught) {
-        if (caught.error().startsWith(Failure.class.getName())) {
-            try {
-                JsonNode cause = Json.MAPPER.readTree(caught.cause().orElse(""));
-                if (cause.path("errorMessage").isTextual()) {
-                    return "The drill itself failed: " + cause.get("errorMessage").asText();
-                }
-            } catch (JsonProcessingException e) {
-                return "The drill itself failed: " + caught.error();
-            }
+    private static String message(DrillState.Caught caught) {
+        if (!caught.error().startsWith(Failure.class.getName())) {
+            return caught.error();
         }
-        return "The drill itself failed: " + caught.error();
+        try {
+            JsonNode message = Json.MAPPER.readTree(caught.cause().orElse("")).path("errorMessage");
+            return message.isTextual() ? message.asText() : caught.error();
+        } catch (JsonProcessingException e) {
+            return caught.error();
+        }
     }
 
     private static DrillReport parse(byte[] stored, Run run) {

@@ -3,6 +3,7 @@ package io.vaultdr.drill;
 import io.vaultdr.drill.DrillState.Outcome;
 import io.vaultdr.drill.DrillState.ProvenBefore;
 import io.vaultdr.model.VaultId;
+import io.vaultdr.runtime.Json;
 import io.vaultdr.runtime.VaultSettings;
 import io.vaultdr.runtime.VaultSettings.Stage;
 import io.vaultdr.snapshot.Manifest;
@@ -48,7 +49,6 @@ public record DrillReport(int format, String drill, VaultId vault, Stage stage, 
 
     /** Where a stage's time comes from. */
     public enum Basis {
-        /** It was measured. */
         MEASURED,
         /** It is a configured value. */
         MODELLED
@@ -78,7 +78,6 @@ public record DrillReport(int format, String drill, VaultId vault, Stage stage, 
      */
     public record Goal(Duration goal, Duration measured, boolean met, String how) {}
 
-    /** Both goals. */
     public record Goals(Goal rpo, Goal rto) {
         boolean met() {
             return rpo.met() && rto.met();
@@ -177,6 +176,6 @@ public record DrillReport(int format, String drill, VaultId vault, Stage stage, 
     DrillReport withSections() {
         return new DrillReport(format, drill, vault, stage, execution, requestedBy, startedAt, endedAt, outcome,
                 findings, snapshot, proof, provenBefore, goals, stages, versions, signingKey,
-                ReportCheck.sections(ReportCheck.canonical(this)));
+                ReportCheck.sections(Json.MAPPER.valueToTree(this)));
     }
 }

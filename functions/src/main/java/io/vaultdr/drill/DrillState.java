@@ -12,7 +12,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * The state of a drill. It is the data of the execution, so it holds no secret. Each phase answers with the next state.
@@ -68,19 +67,18 @@ public record DrillState(Optional<String> requestedBy, Optional<String> snapshot
     }
 
     DrillState invoked(String id, Instant at, Optional<ProvenBefore> before) {
-        return with(next -> {
-            next.snapshot = Optional.of(id);
-            next.invokedAt = Optional.of(at);
-            next.provenBefore = before;
-        });
+        return new DrillState(requestedBy, Optional.of(id), Optional.of(at), before, arrivedAt, dryRun, outcome, why,
+                over, boots, node, booted, failure);
     }
 
     DrillState arrived(Instant at) {
-        return with(next -> next.arrivedAt = Optional.of(at));
+        return new DrillState(requestedBy, snapshot, invokedAt, provenBefore, Optional.of(at), dryRun, outcome, why,
+                over, boots, node, booted, failure);
     }
 
     DrillState dryRunStarted(String arn) {
-        return with(next -> next.dryRun = Optional.of(arn));
+        return new DrillState(requestedBy, snapshot, invokedAt, provenBefore, arrivedAt, Optional.of(arn), outcome, why,
+                over, boots, node, booted, failure);
     }
 
     /**
@@ -89,72 +87,27 @@ public record DrillState(Optional<String> requestedBy, Optional<String> snapshot
      * @param thenBoots whether the drill's own cluster comes before the report
      */
     DrillState done(boolean thenBoots) {
-        return with(next -> {
-            next.over = true;
-            next.boots = thenBoots;
-        });
+        return new DrillState(requestedBy, snapshot, invokedAt, provenBefore, arrivedAt, dryRun, outcome, why, true,
+                thenBoots, node, booted, failure);
     }
 
     DrillState ended(Outcome how, String reason) {
-        return with(next -> {
-            next.over = true;
-            next.outcome = Optional.of(how);
-            next.why = Optional.of(reason);
-        });
+        return new DrillState(requestedBy, snapshot, invokedAt, provenBefore, arrivedAt, dryRun, Optional.of(how),
+                Optional.of(reason), true, boots, node, booted, failure);
     }
 
     /** The first node of the drill's own cluster answers at {@code address}. */
     DrillState withNode(URI address) {
-        return with(next -> next.node = Optional.of(address));
+        return new DrillState(requestedBy, snapshot, invokedAt, provenBefore, arrivedAt, dryRun, outcome, why, over,
+                boots, Optional.of(address), booted, failure);
     }
 
     /** A stage of the drill's own cluster took {@code time}. If it is repeated, the last time counts. */
     DrillState withStage(String stage, Instant began, Duration time) {
-        return with(next -> {
-            next.booted.removeIf(it -> it.name().equals(stage));
-            next.booted.add(StageTime.measured(stage, began, time));
-        });
-    }
-
-    private DrillState with(Consumer<Draft> change) {
-        Draft next = new Draft(this);
-        change.accept(next);
-        return next.state();
-    }
-
-    /** A copy that can be changed. */
-    private static final class Draft {
-        private final DrillState before;
-        private Optional<String> snapshot;
-        private Optional<Instant> invokedAt;
-        private Optional<ProvenBefore> provenBefore;
-        private Optional<Instant> arrivedAt;
-        private Optional<String> dryRun;
-        private Optional<Outcome> outcome;
-        private Optional<String> why;
-        private boolean over;
-        private boolean boots;
-        private Optional<URI> node;
-        private final List<StageTime> booted;
-
-        private Draft(DrillState before) {
-            this.before = before;
-            snapshot = before.snapshot;
-            invokedAt = before.invokedAt;
-            provenBefore = before.provenBefore;
-            arrivedAt = before.arrivedAt;
-            dryRun = before.dryRun;
-            outcome = before.outcome;
-            why = before.why;
-            over = before.over;
-            boots = before.boots;
-            node = before.node;
-            booted = new ArrayList<>(before.booted);
-        }
-
-        private DrillState state() {
-            return new DrillState(before.requestedBy, snapshot, invokedAt, provenBefore, arrivedAt, dryRun, outcome,
-                    why, over, boots, node, booted, before.failure);
-        }
+        List<StageTime> stages = new ArrayList<>(booted);
+        stages.removeIf(it -> it.name().equals(stage));
+        stages.add(StageTime.measured(stage, began, time));
+        return new DrillState(requestedBy, snapshot, invokedAt, provenBefore, arrivedAt, dryRun, outcome, why, over,
+                boots, node, stages, failure);
     }
 }

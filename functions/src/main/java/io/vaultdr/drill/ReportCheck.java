@@ -2,8 +2,8 @@ package io.vaultdr.drill;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 
 import io.vaultdr.runtime.Json;
 
@@ -26,6 +26,8 @@ import java.util.TreeMap;
  */
 public final class ReportCheck {
     private static final String SECTIONS = "sections";
+
+    private static final ObjectWriter SORTED = Json.MAPPER.writer().with(JsonNodeFeature.WRITE_PROPERTIES_SORTED);
 
     private ReportCheck() {}
 
@@ -96,14 +98,14 @@ public final class ReportCheck {
         return List.copyOf(what);
     }
 
-    /** {@code value} with sorted keys. */
-    static JsonNode canonical(Object value) {
-        return sorted(Json.MAPPER.valueToTree(value));
-    }
-
     /** The bytes in which a report is stored: sorted keys, indented, a line feed at the end. */
-    static byte[] bytes(JsonNode canonical) {
-        return (canonical.toPrettyString().replace("\r\n", "\n") + "\n").getBytes(StandardCharsets.UTF_8);
+    static byte[] bytes(Object report) {
+        try {
+            String json = SORTED.withDefaultPrettyPrinter().writeValueAsString(Json.MAPPER.valueToTree(report));
+            return (json.replace("\r\n", "\n") + "\n").getBytes(StandardCharsets.UTF_8);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("a tree always becomes JSON", e);
+        }
     }
 
     /**
@@ -119,7 +121,6 @@ public final class ReportCheck {
         return hashes;
     }
 
-    /** The SHA-256 of {@code bytes}. */
     static byte[] sha256(byte[] bytes) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(bytes);
@@ -130,25 +131,9 @@ public final class ReportCheck {
 
     private static byte[] compact(JsonNode value) {
         try {
-            return Json.MAPPER.writeValueAsBytes(sorted(value));
+            return SORTED.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("a tree always becomes JSON", e);
         }
-    }
-
-    private static JsonNode sorted(JsonNode node) {
-        if (node.isObject()) {
-            Map<String, JsonNode> fields = new TreeMap<>();
-            node.properties().forEach(field -> fields.put(field.getKey(), sorted(field.getValue())));
-            ObjectNode object = Json.MAPPER.createObjectNode();
-            fields.forEach(object::set);
-            return object;
-        }
-        if (node.isArray()) {
-            ArrayNode array = Json.MAPPER.createArrayNode();
-            node.forEach(element -> array.add(sorted(element)));
-            return array;
-        }
-        return node;
     }
 }

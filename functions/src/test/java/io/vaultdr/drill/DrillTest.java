@@ -64,7 +64,7 @@ class DrillTest {
     private static final String DRY_RUN = "arn:dryrun";
 
     private final InMemoryLedger ledger = new InMemoryLedger(VAULT.vault());
-    private final List<String> told = new ArrayList<>();
+    private final List<String> calls = new ArrayList<>();
     private final Map<String, Manifest> manifests = new HashMap<>();
     private final Map<String, Proof> proofs = new HashMap<>();
     private final Map<String, byte[]> bucket = new HashMap<>();
@@ -77,7 +77,7 @@ class DrillTest {
     void takesProvesRunsTheStepsDryAndMeetsItsGoals() {
         Drill drill = drill(VAULT);
         DrillState state = drill.begin(DrillState.asked("Ada"), RUN);
-        assertEquals(List.of("take home 2026-03-01T03:00:00Z"), told);
+        assertEquals(List.of("take home 2026-03-01T03:00:00Z"), calls);
         assertEquals(state, drill.look(state, RUN));
 
         arrives();
@@ -181,9 +181,9 @@ class DrillTest {
         DrillState first = drill.begin(DrillState.asked("Ada"), RUN);
         DrillState second = drill.begin(DrillState.asked("Ada"), RUN);
         assertEquals(first.snapshot(), second.snapshot());
-        assertEquals(told.getFirst(), told.getLast());
+        assertEquals(calls.getFirst(), calls.getLast());
         assertEquals(first, drill.begin(first, RUN));
-        assertEquals(2, told.size());
+        assertEquals(2, calls.size());
     }
 
     @Test
@@ -261,7 +261,7 @@ class DrillTest {
     private void refused(String why) {
         Drill drill = drill(VAULT);
         DrillState state = drill.begin(DrillState.asked("Ada"), RUN);
-        assertEquals(List.of(), told);
+        assertEquals(List.of(), calls);
         assertTrue(state.over());
 
         Drill.Closed closed = drill.close(state, RUN, Map.of());
@@ -289,7 +289,7 @@ class DrillTest {
     void asksTheSideThatServes() {
         ledger.change(s -> s.served(Side.DR, START, new Epoch(1)));
         drill(VAULT).begin(DrillState.asked("Ada"), RUN);
-        assertEquals(List.of("take dr 2026-03-01T03:00:00Z"), told);
+        assertEquals(List.of("take dr 2026-03-01T03:00:00Z"), calls);
     }
 
     @Test
@@ -386,7 +386,7 @@ class DrillTest {
     void aDryRunOfTheDrillTakesNothing() {
         Map<String, String> seen = drill(VAULT).dryRun();
         assertEquals("home", seen.get("serving"));
-        assertEquals(List.of("try home"), told);
+        assertEquals(List.of("try home"), calls);
         assertEquals(Map.of(), bucket);
     }
 
@@ -570,12 +570,12 @@ class DrillTest {
         return new Drill.Ports(book, dryRuns, new TakeSnapshots() {
             @Override
             public void invoke(Side side, Instant minute) {
-                told.add("take " + side + " " + minute);
+                calls.add("take " + side + " " + minute);
             }
 
             @Override
             public void tryInvoke(Side side) {
-                told.add("try " + side);
+                calls.add("try " + side);
             }
         }, store, id -> Optional.ofNullable(manifests.get(id)).map(manifest -> manifest.takenAt().plusSeconds(3)),
                 new Proofs() {
