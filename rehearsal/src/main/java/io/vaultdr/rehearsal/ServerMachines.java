@@ -6,6 +6,7 @@ import io.vaultdr.rehearsal.aws.Instance;
 import io.vaultdr.rehearsal.aws.Machines;
 import io.vaultdr.rehearsal.aws.Machines.CommandResult;
 import io.vaultdr.rehearsal.aws.ProcessStarter;
+import io.vaultdr.testing.BaoServer;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -83,27 +84,9 @@ final class ServerMachines implements Machines, AutoCloseable {
 
     private Systemctl shell(Node node) {
         try {
-            return new Systemctl(directory.resolve(node.name()), new Systemctl.Unit() {
-                @Override
-                public void start() {
-                    node.server().start();
-                }
-
-                @Override
-                public void stop() {
-                    node.server().stop();
-                }
-
-                @Override
-                public void reload() {
-                    throw new IllegalStateException("this server isn't reloaded");
-                }
-
-                @Override
-                public long pid() {
-                    return node.server().pid();
-                }
-            }, processes);
+            BaoServer server = node.server();
+            return new Systemctl(directory.resolve(node.name()),
+                    new Systemctl.Unit(server::start, server::stop, server::pid), processes);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -32,17 +33,12 @@ public final class Systemctl implements AutoCloseable {
 
     private static final Duration POLL = Duration.ofMillis(20);
 
-    /** The server of a machine, which is its only unit. */
-    public interface Unit {
-        void start();
-
-        void stop();
-
-        void reload();
-
-        /** The id of the server's process; 0 while it doesn't run. */
-        long pid();
-    }
+    /**
+     * The server of a machine, which is its only unit.
+     *
+     * @param pid the id of the server's process; 0 while it doesn't run
+     */
+    public record Unit(Runnable start, Runnable stop, LongSupplier pid) {}
 
     private final Path machine;
     private final Path program;
@@ -120,20 +116,27 @@ public final class Systemctl implements AutoCloseable {
     }
 
     /** Does what {@code systemctl} does: its exit code in the first line, then its output. */
-    private String answer(String request) {
+    private String answer(String request) throws InterruptedException {
         List<String> words = Stream.of(request.split(" ")).filter(word -> !word.startsWith("--")).toList();
         if (words.size() != 2 || !words.getLast().equals(VaultConfig.UNIT)) {
             return "5\nUnit " + words.getLast() + " not found: " + request + "\n";
         }
-        boolean active = unit.pid() != 0;
+        long pid = unit.pid.getAsLong();
+        boolean active = pid != 0;
         try {
             switch (words.getFirst()) {
-                case "start" -> unit.start();
-                case "stop" -> unit.stop();
-                case "reload" -> unit.reload();
+                case "start" -> unit.start.run();
+                case "stop" -> unit.stop.run();
+                case "reload" -> {
+                    if (!active) {
+                        // kill would take the id 0 for all processes of the rehearsal.
+                        return "1\n" + VaultConfig.UNIT + " is not active, cannot reload.\n";
+                    }
+                    processes.start(new ProcessBuilder("kill", "-HUP", String.valueOf(pid))).waitFor();
+                }
                 case "restart" -> {
-                    unit.stop();
-                    unit.start();
+                    unit.stop.run();
+                    unit.start.run();
                 }
                 case "reset-failed" -> {}
                 case "is-active" -> {
@@ -141,14 +144,14 @@ public final class Systemctl implements AutoCloseable {
                     return (active ? "0\n" : "3\n") + word;
                 }
                 case "show" -> {
-                    return request.contains("MainPID") ? "0\nMainPID=" + unit.pid() + "\n" : "0\nUser=\nGroup=\n";
+                    return request.contains("MainPID") ? "0\nMainPID=" + pid + "\n" : "0\nUser=\nGroup=\n";
                 }
                 default -> {
                     return "1\nUnknown command: " + request + "\n";
                 }
             }
             return "0\n";
-        } catch (RuntimeException | AssertionError e) {
+        } catch (IOException | RuntimeException | AssertionError e) {
             return "1\nJob for " + VaultConfig.UNIT + " failed: " + e.getMessage() + "\n";
         }
     }

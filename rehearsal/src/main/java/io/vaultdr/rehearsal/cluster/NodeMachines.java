@@ -151,7 +151,7 @@ public final class NodeMachines implements Machines, AutoCloseable {
     }
 
     /** One machine. */
-    private final class Machine implements Systemctl.Unit {
+    private final class Machine {
         private final Instance instance;
         private final Path folder;
         private final TestSeal seal;
@@ -175,7 +175,7 @@ public final class NodeMachines implements Machines, AutoCloseable {
                     if (ended) {
                         return;
                     }
-                    systemctl = new Systemctl(folder, this, context.processes()::start);
+                    systemctl = new Systemctl(folder, new Systemctl.Unit(this::startServer, this::stopServer, this::pid), context.processes()::start);
                     metadata = new InstanceMetadata(instance, tags);
                 }
                 int code = script("boot").waitFor();
@@ -255,8 +255,7 @@ public final class NodeMachines implements Machines, AutoCloseable {
             return Objects.requireNonNull(systemctl, "the machine hasn't booted");
         }
 
-        @Override
-        public synchronized void start() {
+        private synchronized void startServer() {
             if (ended || pid() != 0) {
                 return;
             }
@@ -271,8 +270,7 @@ public final class NodeMachines implements Machines, AutoCloseable {
             }
         }
 
-        @Override
-        public void stop() {
+        private void stopServer() {
             Process running = server;
             if (running != null) {
                 running.destroy();
@@ -286,19 +284,7 @@ public final class NodeMachines implements Machines, AutoCloseable {
             }
         }
 
-        @Override
-        public void reload() {
-            try {
-                context.processes().start(new ProcessBuilder("kill", "-HUP", String.valueOf(pid()))).waitFor();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
-
-        @Override
-        public long pid() {
+        private long pid() {
             Process running = server;
             return running != null && running.isAlive() ? running.pid() : 0;
         }
