@@ -92,7 +92,7 @@ final class BackupScenarios {
 
     private static void prove(ExistingVault vault) throws Exception {
         Manifest taken = vault.takeSnapshot();
-        Proof proof = vault.awaitProof(taken.id(), Optional.empty());
+        Proof proof = vault.awaitProof(taken.id());
         vault.check("the snapshot is proven", proof.proven());
         vault.check("the proof is of the same archive", proof.sha256().equals(Optional.of(taken.sha256()))
                 && proof.clusterId().equals(Optional.of(taken.clusterId())));
@@ -101,7 +101,7 @@ final class BackupScenarios {
 
     private static void damagedInBucket(ExistingVault vault) throws Exception {
         Manifest taken = vault.takeSnapshot();
-        vault.check("it was proven before", vault.awaitProof(taken.id(), Optional.empty()).proven());
+        vault.check("it was proven before", vault.awaitProof(taken.id()).proven());
         vault.damage(taken);
         vault.check("refuted as damaged", refuted(vault.proveAgain(taken.id()), Reason.ARCHIVE_DAMAGED));
         vault.awaitPage(REFUTED);
@@ -110,8 +110,7 @@ final class BackupScenarios {
     private static void wrongKey(ExistingVault vault) throws Exception {
         vault.replaceSealKey();
         Manifest taken = vault.takeSnapshot();
-        vault.check("the wrong key is named",
-                refuted(vault.awaitProof(taken.id(), Optional.empty()), Reason.SEAL_KEY_WRONG));
+        vault.check("the wrong key is named", refuted(vault.awaitProof(taken.id()), Reason.SEAL_KEY_WRONG));
         vault.awaitPage(REFUTED);
         vault.restoreSealKey();
         vault.check("the right key opens it", vault.proveAgain(taken.id()).proven());
@@ -128,14 +127,14 @@ final class BackupScenarios {
         }
         boolean proven = true;
         for (int i = 0; i < 3; i++) {
-            proven &= provenSnapshot(vault).proven();
+            proven &= vault.proveNewSnapshot().proven();
         }
         vault.check("three snapshots are proven", proven);
         vault.note(Tone.BAD, "somebody unmounts " + teams);
         for (String team : teams) {
             vault.home("DELETE", "sys/mounts/" + team).expect();
         }
-        Proof emptied = provenSnapshot(vault);
+        Proof emptied = vault.proveNewSnapshot();
         vault.check("the snapshot without the engines is proven", emptied.proven());
 
         Set<String> before = listed(vault);
@@ -174,7 +173,7 @@ final class BackupScenarios {
 
     private static void rotatedLogin(ExistingVault vault) throws Exception {
         Manifest oldest = vault.buckets().listed(VaultConfig.DR).getLast();
-        vault.awaitProof(oldest.id(), Optional.empty());
+        vault.awaitProof(oldest.id());
         // Now, because a dry run keeps the newest snapshot that it has fetched.
         vault.warmSteps();
         Map<String, String> old = oldest.needs().login();
@@ -195,8 +194,7 @@ final class BackupScenarios {
         Manifest newer = vault.takeSnapshot();
         vault.check("the newer snapshot has the new logins", newer.needs().login().keySet().equals(old.keySet())
                 && Collections.disjoint(newer.needs().login().values(), others.values()));
-        vault.check("the newer snapshot is proven with its logins",
-                vault.awaitProof(newer.id(), Optional.empty()).proven());
+        vault.check("the newer snapshot is proven with its logins", vault.awaitProof(newer.id()).proven());
         vault.check("the oldest snapshot is proven with its logins", vault.proveAgain(oldest.id()).proven());
 
         vault.damageNewerThan(oldest);
@@ -228,10 +226,10 @@ final class BackupScenarios {
         Manifest first = vault.buckets().listed(VaultConfig.DR).getLast();
         Manifest old = vault.buckets().copyDatedBack(first, Duration.ofDays(100));
         vault.note(Tone.SOFT, old.id() + " is a copy of " + first.id() + ", dated back by a hundred days");
-        vault.awaitProof(old.id(), Optional.empty());
+        vault.awaitProof(old.id());
         // The newest three stay out of the archive.
         vault.takeSnapshot();
-        provenSnapshot(vault);
+        vault.proveNewSnapshot();
 
         Set<String> archived = ids(vault.operator().run("retention", VAULT, "--now", "--json"), "archived");
         vault.check("Retention marked the snapshot for the archive", archived.equals(Set.of(old.id())));
@@ -291,9 +289,9 @@ final class BackupScenarios {
         vault.writeSecret("secret", "team/db", Map.of("user", "app", "password", "the-first-one"));
         vault.writeSecret("secret", "team/db", newest);
         vault.writeSecret("secret", "team/api", Map.of("key", "another"));
-        Proof proof = provenSnapshot(vault);
+        Proof proof = vault.proveNewSnapshot();
         vault.check("a snapshot with the secret is proven", proof.proven());
-        JsonNode neighbour = neighbour(vault);
+        JsonNode otherSecret = otherSecret(vault);
         vault.note(Tone.BAD, "somebody deletes " + path + " with all its versions");
         vault.home("DELETE", "secret/metadata/team/db").expect();
         vault.check("the secret is gone from the cluster",
@@ -313,17 +311,13 @@ final class BackupScenarios {
                         .data()
                         .path("data")
                         .equals(Json.MAPPER.valueToTree(newest)));
-        vault.check("another secret is unchanged", neighbour.equals(neighbour(vault)));
+        vault.check("another secret is unchanged", otherSecret.equals(otherSecret(vault)));
         vault.check("no value was printed", !file.says("the-second-one") && !back.says("the-second-one"));
     }
 
     /** Another secret: its value, its versions and their times. */
-    private static JsonNode neighbour(ExistingVault vault) {
+    private static JsonNode otherSecret(ExistingVault vault) {
         return vault.home("GET", "secret/data/team/api").expect().data();
-    }
-
-    private static Proof provenSnapshot(ExistingVault vault) throws Exception {
-        return vault.awaitProof(vault.takeSnapshot().id(), Optional.empty());
     }
 
     private static boolean refuted(Proof proof, Reason reason) {

@@ -17,9 +17,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The snapshot buckets of the vault, in lost regions too. */
@@ -28,27 +30,26 @@ public final class Buckets {
     static final List<String> REGIONS = List.of(VaultConfig.HOME, VaultConfig.DR);
 
     private final SimulatedAws aws;
+    private final Set<String> damaged = new HashSet<>();
 
     Buckets(SimulatedAws aws) {
         this.aws = aws;
     }
 
-    /** The name of a region's bucket. */
     static String name(String region) {
         return VaultConfig.name("snapshots-" + VaultConfig.ACCOUNT + "-" + region);
     }
 
     private S3Client s3(String region) {
-        return aws.clients().at(S3Client.builder(), region).build();
+        return aws.clients().s3(region);
     }
 
     /** The snapshots that a region lists, newest first. */
     List<Manifest> listed(String region) {
-        S3Client s3 = s3(region);
-        return s3.listObjectsV2Paginator(it -> it.bucket(name(region)).prefix("manifests/"))
+        return s3(region).listObjectsV2Paginator(it -> it.bucket(name(region)).prefix("manifests/"))
                 .contents()
                 .stream()
-                .map(object -> read(s3, region, object.key(), Manifest.class))
+                .map(object -> read(region, object.key(), Manifest.class))
                 .sorted((one, other) -> other.id().compareTo(one.id()))
                 .toList();
     }
@@ -61,14 +62,26 @@ public final class Buckets {
     /** The latest proof of a snapshot, from the DR region. */
     Optional<Proof> proof(String snapshot) {
         try {
-            return Optional.of(read(s3(VaultConfig.DR), VaultConfig.DR, Proof.key(snapshot), Proof.class));
+            return Optional.of(read(VaultConfig.DR, Proof.key(snapshot), Proof.class));
         } catch (NoSuchKeyException e) {
             return Optional.empty();
         }
     }
 
-    /** What is wrong with the archive of a listed snapshot; empty for a good one. */
-    Optional<String> problem(String region, Manifest manifest) throws IOException {
+    /** What is wrong with listed snapshots, except those that the scenario damaged. */
+    List<String> problems() throws IOException {
+        List<String> problems = new ArrayList<>();
+        for (String region : REGIONS) {
+            for (Manifest manifest : aws.isLost(region) ? List.<Manifest>of() : listed(region)) {
+                if (!damaged.contains(manifest.id())) {
+                    problem(region, manifest).ifPresent(problems::add);
+                }
+            }
+        }
+        return problems;
+    }
+
+    private Optional<String> problem(String region, Manifest manifest) throws IOException {
         try (InputStream in = s3(region).getObject(it -> it.bucket(name(region)).key(manifest.archiveKey()))) {
             return switch (Archive.check(in)) {
                 case Archive.Bad bad -> Optional.of(manifest.id() + " in " + region + ": " + bad);
@@ -102,8 +115,7 @@ public final class Buckets {
         for (String region : REGIONS) {
             // By the gateway, so that the events of S3 are sent.
             try (S3Client s3 = aws.clients().at(S3Client.builder(), region).endpointOverride(aws.endpoint()).build()) {
-                byte[] archive = s3.getObjectAsBytes(it -> it.bucket(name(region)).key(snapshot.archiveKey()))
-                        .asByteArray();
+                byte[] archive = bytes(region, snapshot.archiveKey());
                 s3.putObject(it -> it.bucket(name(region)).key(older.archiveKey()), RequestBody.fromBytes(archive));
                 s3.putObject(it -> it.bucket(name(region)).key(Manifest.key(older.id())),
                         RequestBody.fromString(Json.MAPPER.valueToTree(older).toString()));
@@ -112,11 +124,15 @@ public final class Buckets {
         return older;
     }
 
-    /** Changes the bytes of an object. */
-    void change(String region, String key, Consumer<byte[]> change) {
-        byte[] bytes = s3(region).getObjectAsBytes(it -> it.bucket(name(region)).key(key)).asByteArray();
-        change.accept(bytes);
-        s3(region).putObject(it -> it.bucket(name(region)).key(key), RequestBody.fromBytes(bytes));
+    /** Changes bits in the middle of a snapshot in the DR region. */
+    void damage(Manifest snapshot) {
+        byte[] archive = bytes(VaultConfig.DR, snapshot.archiveKey());
+        for (int i = archive.length / 2; i < archive.length / 2 + 64; i++) {
+            archive[i] ^= 0x55;
+        }
+        s3(VaultConfig.DR).putObject(it -> it.bucket(name(VaultConfig.DR)).key(snapshot.archiveKey()),
+                RequestBody.fromBytes(archive));
+        damaged.add(snapshot.id());
     }
 
     /** Downloads an object of the DR region into a new file; {@code place} is {@code bucket/key}. */
@@ -133,10 +149,13 @@ public final class Buckets {
                 s3(VaultConfig.DR).headObject(it -> it.bucket(parts[0]).key(parts[1])).objectLockRetainUntilDate());
     }
 
-    private static <T> T read(S3Client s3, String region, String key, Class<T> type) {
+    private byte[] bytes(String region, String key) {
+        return s3(region).getObjectAsBytes(it -> it.bucket(name(region)).key(key)).asByteArray();
+    }
+
+    private <T> T read(String region, String key, Class<T> type) {
         try {
-            return Json.MAPPER.readValue(s3.getObjectAsBytes(it -> it.bucket(name(region)).key(key)).asByteArray(),
-                    type);
+            return Json.MAPPER.readValue(bytes(region, key), type);
         } catch (IOException e) {
             throw new UncheckedIOException(key, e);
         }

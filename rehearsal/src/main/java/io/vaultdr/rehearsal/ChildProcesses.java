@@ -1,5 +1,7 @@
 package io.vaultdr.rehearsal;
 
+import io.vaultdr.rehearsal.aws.ProcessStarter;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -66,14 +68,6 @@ public final class ChildProcesses implements AutoCloseable {
         return process;
     }
 
-    /** Kills {@code process} and what it has started. */
-    private static void kill(Process process) {
-        List<ProcessHandle> started = process.descendants().toList();
-        process.destroyForcibly();
-        started.forEach(ProcessHandle::destroyForcibly);
-    }
-
-    /** The processes that are running now. */
     public List<Process> running() {
         return running.stream().filter(Process::isAlive).toList();
     }
@@ -104,7 +98,7 @@ public final class ChildProcesses implements AutoCloseable {
             }
             closed = true;
         }
-        running.forEach(ChildProcesses::kill);
+        running.forEach(ProcessStarter::kill);
         try {
             for (Process process : running) {
                 process.waitFor(5, TimeUnit.SECONDS);

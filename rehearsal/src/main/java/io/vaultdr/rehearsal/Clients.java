@@ -1,5 +1,7 @@
 package io.vaultdr.rehearsal;
 
+import static io.vaultdr.rehearsal.aws.Background.untilInterrupted;
+
 import io.vaultdr.model.Side;
 
 import java.io.IOException;
@@ -123,43 +125,39 @@ public final class Clients implements AutoCloseable {
             int number = i;
             threads.add(Thread.ofVirtual()
                     .name(name)
-                    .start(() -> work(number, writes, new Client(login), n -> name + "/" + n,
-                            n -> Map.of("value", n))));
+                    .start(untilInterrupted(() -> work(number, writes, new Client(login), n -> name + "/" + n,
+                            n -> Map.of("value", n)))));
             // All readers read the first key that was written.
             threads.add(Thread.ofVirtual()
                     .name("reader-" + i)
-                    .start(() -> work(number, reads, new Client(login),
-                            _ -> writes.stream().filter(Attempt::succeeded).findFirst().map(Attempt::key).orElse(""),
-                            _ -> Map.of())));
+                    .start(untilInterrupted(
+                            () -> work(number, reads, new Client(login), _ -> firstKey(), _ -> Map.of()))));
         }
+    }
+
+    private String firstKey() {
+        return writes.stream().filter(Attempt::succeeded).findFirst().map(Attempt::key).orElse("");
     }
 
     /** Writes or reads one key after the other. An empty key is skipped; without values it reads. */
     private void work(int number, Queue<Attempt> attempts, Client client, IntFunction<String> keys,
-            IntFunction<Map<String, Integer>> values) {
+            IntFunction<Map<String, Integer>> values) throws InterruptedException {
         for (int n = 1; stopped.isEmpty(); n++) {
             String key = keys.apply(n);
             if (!key.isEmpty()) {
                 Side side = dns.apply(number);
                 Instant start = Instant.now();
-                boolean succeeded = client.succeeds(side, key, values.apply(n));
+                boolean succeeded = client.status(side, key, values.apply(n)) / 100 == 2;
                 attempts.add(new Attempt(start, side, key, succeeded, Duration.between(start, Instant.now())));
             }
-            try {
-                Thread.sleep(pause);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return;
-            }
+            Thread.sleep(pause);
         }
     }
 
-    /** What the writers saw. */
     public Seen written() {
         return seen(writes);
     }
 
-    /** What the readers saw. */
     public Seen read() {
         return seen(reads);
     }
@@ -271,11 +269,6 @@ public final class Clients implements AutoCloseable {
             this.login = login;
         }
 
-        /** Writes {@code value}, or reads where it is empty. */
-        boolean succeeds(Side side, String key, Map<String, ?> value) {
-            return status(side, key, value) / 100 == 2;
-        }
-
         /** Whether a key exists; empty when no node says so. */
         Optional<Boolean> has(Side side, String key) {
             return IntStream.range(0, 5)
@@ -285,8 +278,11 @@ public final class Clients implements AutoCloseable {
                     .findFirst();
         }
 
-        /** The answer's status, 0 without one. After a failure the next node is asked. */
-        private int status(Side side, String key, Map<String, ?> value) {
+        /**
+         * Writes {@code value}, or reads where it is empty. Returns the status, 0 without an answer. After a failure
+         * the next node is asked.
+         */
+        int status(Side side, String key, Map<String, ?> value) {
             List<URI> all = nodes.apply(side);
             URI address = all.get(Math.floorMod(node.get(), all.size()));
             int status = 0;
@@ -294,8 +290,8 @@ public final class Clients implements AutoCloseable {
                 String method = value.isEmpty() ? "GET" : "POST";
                 status = token.isEmpty() ? 403 : call(address).call(method, MOUNT + "/" + key, value).status();
                 if (status == 403) {
-                    VaultApi.Answer answer = new VaultApi(http, address, "", PATIENCE).call("POST",
-                            "auth/approle/login", Map.of("role_id", login.roleId(), "secret_id", login.secretId()));
+                    var answer = new VaultApi(http, address, "", PATIENCE).call("POST", "auth/approle/login",
+                            Map.of("role_id", login.roleId(), "secret_id", login.secretId()));
                     token = answer.body().at("/auth/client_token").asText();
                     status = answer.status() == 200
                             ? call(address).call(method, MOUNT + "/" + key, value).status()

@@ -28,7 +28,6 @@ public final class Console {
     private final List<String> lines = new ArrayList<>();
     private boolean ended;
 
-    /** Prints to {@code out}. */
     public Console(PrintStream out, boolean colour, Clock clock) {
         this.out = out;
         this.colour = colour;
@@ -62,7 +61,6 @@ public final class Console {
         }
     }
 
-    /** All lines so far. */
     public List<String> lines() {
         synchronized (lines) {
             return List.copyOf(lines);

@@ -8,8 +8,6 @@ import io.vaultdr.testing.Environment;
 import io.vaultdr.testing.ServerProgram;
 import io.vaultdr.testing.TestTls;
 
-import software.amazon.awssdk.services.s3.S3Client;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -64,10 +62,10 @@ public final class CustomerSetup {
 
     /** Uploads the server's binary for proofs. */
     static void uploadServer(SimulatedAws aws) {
-        try (S3Client s3 = aws.clients().at(S3Client.builder(), VaultConfig.DR).build()) {
-            s3.putObject(it -> it.bucket(VaultConfig.name("servers-" + VaultConfig.ACCOUNT + "-" + VaultConfig.DR))
-                    .key(VaultConfig.SERVER), ServerProgram.used().file());
-        }
+        String bucket = VaultConfig.name("servers-" + VaultConfig.ACCOUNT + "-" + VaultConfig.DR);
+        aws.clients()
+                .s3(VaultConfig.DR)
+                .putObject(it -> it.bucket(bucket).key(VaultConfig.SERVER), ServerProgram.used().file());
     }
 
     /** The SHA-256 of a file. */

@@ -91,7 +91,6 @@ public final class EventLog {
         return events.stream().filter(kind::isInstance).map(kind::cast);
     }
 
-    /** All pages so far. */
     List<Report.Page> pages() {
         return all(AwsEvent.Paged.class).filter(EventLog::isPage)
                 .map(it -> new Report.Page(it.at(), it.subject(), it.message()))
@@ -106,7 +105,7 @@ public final class EventLog {
                 .count();
     }
 
-    /** The alarms of the vantages that were on, and the instances that changed, for the timeline. */
+    /** The alarms of failed health checks, and the instances that changed, for the timeline. */
     List<Report.Span> spans(Instant start, Instant end) {
         Map<String, List<Report.Span>> lanes = new LinkedHashMap<>();
         all(AwsEvent.AlarmChanged.class).filter(it -> it.alarm().contains(UNREACHED))

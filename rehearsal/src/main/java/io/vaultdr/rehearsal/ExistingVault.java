@@ -9,6 +9,7 @@ import io.vaultdr.model.Side;
 import io.vaultdr.model.Slots;
 import io.vaultdr.rehearsal.Console.Tone;
 import io.vaultdr.rehearsal.VaultServers.Node;
+import io.vaultdr.rehearsal.aws.Background;
 import io.vaultdr.rehearsal.aws.SimulatedAws;
 import io.vaultdr.runtime.Event;
 import io.vaultdr.runtime.Json;
@@ -17,11 +18,8 @@ import io.vaultdr.snapshot.Proof;
 import io.vaultdr.testing.BaoServer;
 import io.vaultdr.testing.Eventually;
 
-import software.amazon.awssdk.services.kms.KmsClient;
-import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.sfn.SfnClient;
 import software.amazon.awssdk.services.sfn.model.ExecutionStatus;
-import software.amazon.awssdk.services.ssm.SsmClient;
 
 import java.io.IOException;
 import java.net.URI;
@@ -30,13 +28,11 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 
@@ -60,7 +56,6 @@ final class ExistingVault extends RehearsedVault {
     private final VaultServers servers;
     private final ServerMachines machines;
     private final Operator operator;
-    private final Set<String> damaged = new LinkedHashSet<>();
 
     /** Prepares home while the stacks are synthesised. */
     private FutureTask<String> preparation;
@@ -84,25 +79,19 @@ final class ExistingVault extends RehearsedVault {
         }
         machines = new ServerMachines(scratch.resolve("machines"), servers, context.processes()::start, console);
         operator = new Operator(context, links.hostsFile(CLIENTS), servers::rootToken);
-        preparation = begin(() -> {
+        preparation = Background.begin(() -> {
             servers.initialiseHome();
             return "home is initialised";
         });
     }
 
     /**
-     * Vaults that stand on {@code stage}.
+     * Vaults at {@code stage}.
      *
      * @param more lines in the servers' own configuration
      */
     static Scenario.Servers<ExistingVault> on(String stage, VaultServers.MoreConfiguration more) {
         return context -> new ExistingVault(context, stage, more);
-    }
-
-    private static FutureTask<String> begin(Callable<String> work) {
-        var task = new FutureTask<>(work);
-        Thread.ofPlatform().daemon().name("servers").start(task);
-        return task;
     }
 
     @Override
@@ -127,7 +116,7 @@ final class ExistingVault extends RehearsedVault {
                         """.formatted(stage, cluster(Side.HOME), cluster(Side.DR), DR_GROUP, DR_VOTERS,
                         VaultConfig.UNIT, ServerMachines.DATA, VaultConfig.SNAPSHOT_EVERY));
         FutureTask<String> initialised = preparation;
-        preparation = begin(() -> {
+        preparation = Background.begin(() -> {
             initialised.get();
             CustomerSetup.run(context, config, servers.rootToken(), servers.tls(),
                     servers.local(servers.leader(Side.HOME)));
@@ -194,11 +183,6 @@ final class ExistingVault extends RehearsedVault {
         return operator;
     }
 
-    @Override
-    Set<String> damaged() {
-        return damaged;
-    }
-
     /**
      * With shorter slots: starts the functions of a failover now, by the daily dry run, and notes that in the
      * evaluation. With the real slot the evaluation does so itself, a quarter of a window after the event.
@@ -208,7 +192,7 @@ final class ExistingVault extends RehearsedVault {
             return;
         }
         warmed = true;
-        SfnClient states = aws.clients().at(SfnClient.builder(), VaultConfig.DR).build();
+        SfnClient states = aws.clients().states(VaultConfig.DR);
         String machine = "arn:aws:states:%s:%s:stateMachine:%s".formatted(VaultConfig.DR, VaultConfig.ACCOUNT,
                 VaultConfig.name("failover"));
         String name = VaultConfig.VAULT + "-dryrun-" + Instant.now().minusSeconds(3_600).getEpochSecond();
@@ -231,15 +215,13 @@ final class ExistingVault extends RehearsedVault {
     /** Writes what a deployment of a lower stage writes. The stacks of the higher stage stay as they are. */
     void deployAt(String lowerStage) throws Exception {
         for (Side side : Side.WITH_STANDBY) {
-            try (var parameters = aws.clients().at(SsmClient.builder(), VaultConfig.region(side)).build()) {
-                parameters.putParameter(
-                        it -> it.name("/vault-dr/" + VaultConfig.VAULT + "/stage").value(lowerStage).overwrite(true));
-            }
+            aws.clients()
+                    .ssm(VaultConfig.region(side))
+                    .putParameter(it -> it.name("/vault-dr/" + VaultConfig.VAULT + "/stage")
+                            .value(lowerStage)
+                            .overwrite(true));
         }
-        await("an evaluation that knows the stage",
-                () -> ledger.state().steppedDown()
-                        ? Optional.of("the ledger knows that the vault is on the stage " + lowerStage)
-                        : Optional.empty());
+        awaitThat("the ledger knows that the vault is on the stage " + lowerStage, () -> ledger.state().steppedDown());
     }
 
     /** Takes home away: links, servers, functions, schedules and AWS calls. */
@@ -247,7 +229,7 @@ final class ExistingVault extends RehearsedVault {
         warmSteps();
         event("the home region " + VaultConfig.HOME + " is gone");
         // What answers clients and probes goes first.
-        links.places().forEach(place -> links.from(place, HOME_HOSTS).forEach(Links.Link::cut));
+        cut(links.places().toArray(String[]::new));
         aws.loseRegion(VaultConfig.HOME);
     }
 
@@ -274,7 +256,6 @@ final class ExistingVault extends RehearsedVault {
                 .forEach(node -> node.server().kill());
     }
 
-    /** Notes whether all servers of home are stopped. */
     void checkHomeStopped() {
         check("home's servers are stopped",
                 servers.nodes(Side.HOME).stream().noneMatch(node -> node.server().running()));
@@ -314,7 +295,6 @@ final class ExistingVault extends RehearsedVault {
         Stream.of(places).forEach(place -> links.from(place, HOME_HOSTS).forEach(Links.Link::cut));
     }
 
-    /** Mends every link. */
     void mendAll() {
         note(Tone.GOOD, "the links are mended");
         links.places().forEach(place -> links.from(place, "").forEach(Links.Link::mend));
@@ -378,7 +358,6 @@ final class ExistingVault extends RehearsedVault {
         return call(Side.HOME, method, path, Map.of());
     }
 
-    /** Calls home's leader with all rights and a body. */
     BaoServer.Answer home(String method, String path, Map<String, ?> body) {
         return call(Side.HOME, method, path, body);
     }
@@ -391,10 +370,7 @@ final class ExistingVault extends RehearsedVault {
     /** Mounts a KV engine of version 2 at home, and waits until it is ready. */
     void mountSecrets(String engine) throws Exception {
         home("POST", "sys/mounts/" + engine, Map.of("type", "kv-v2")).expect();
-        await("engine " + engine,
-                () -> home("GET", engine + "/config").status() == 200
-                        ? Optional.of("home has the engine " + engine)
-                        : Optional.empty());
+        awaitThat("home has the engine " + engine, () -> home("GET", engine + "/config").status() == 200);
     }
 
     /** Writes a version of a secret at home. */
@@ -404,32 +380,29 @@ final class ExistingVault extends RehearsedVault {
 
     /** The ARN of the key that signs the reports of drills. */
     String drillKey() {
-        try (var kms = aws.clients().at(KmsClient.builder(), VaultConfig.DR).build()) {
-            return kms.describeKey(it -> it.keyId("alias/" + VaultConfig.name("drill"))).keyMetadata().arn();
-        }
+        String alias = "alias/" + VaultConfig.name("drill");
+        return aws.clients().kms(VaultConfig.DR).describeKey(it -> it.keyId(alias)).keyMetadata().arn();
     }
 
     /** Replaces the key of the static seal in the secret that proofs read. */
     void replaceSealKey() {
-        try (var secrets = aws.clients().at(SecretsManagerClient.builder(), VaultConfig.DR).build()) {
-            sealKey = secrets.getSecretValue(it -> it.secretId(VaultConfig.SEAL_KEY)).secretString();
-        }
+        sealKey = aws.clients()
+                .secrets(VaultConfig.DR)
+                .getSecretValue(it -> it.secretId(VaultConfig.SEAL_KEY))
+                .secretString();
         byte[] key = new byte[32];
         new SecureRandom().nextBytes(key);
         putSealKey(Base64.getEncoder().encodeToString(key));
         note(Tone.BAD, "the seal's key is replaced by a wrong one");
     }
 
-    /** Puts the right key back. */
     void restoreSealKey() {
         putSealKey(sealKey);
         note(Tone.GOOD, "the seal's key is the right one again");
     }
 
     private void putSealKey(String key) {
-        try (var secrets = aws.clients().at(SecretsManagerClient.builder(), VaultConfig.DR).build()) {
-            secrets.putSecretValue(it -> it.secretId(VaultConfig.SEAL_KEY).secretString(key));
-        }
+        aws.clients().secrets(VaultConfig.DR).putSecretValue(it -> it.secretId(VaultConfig.SEAL_KEY).secretString(key));
     }
 
     /**
@@ -439,14 +412,8 @@ final class ExistingVault extends RehearsedVault {
         buckets.listed(VaultConfig.DR).stream().takeWhile(one -> !one.id().equals(snapshot.id())).forEach(this::damage);
     }
 
-    /** Changes bits in the middle of a snapshot in the DR region. */
     void damage(Manifest snapshot) {
-        buckets.change(VaultConfig.DR, snapshot.archiveKey(), archive -> {
-            for (int i = archive.length / 2; i < archive.length / 2 + 64; i++) {
-                archive[i] ^= 0x55;
-            }
-        });
-        damaged.add(snapshot.id());
+        buckets.damage(snapshot);
         note(Tone.BAD, snapshot.id() + " is damaged in " + VaultConfig.DR);
     }
 

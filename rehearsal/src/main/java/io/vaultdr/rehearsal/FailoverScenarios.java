@@ -25,7 +25,6 @@ import io.vaultdr.model.Slots;
 import io.vaultdr.snapshot.Manifest;
 
 import java.util.List;
-import java.util.Optional;
 
 /** Home fails, or seems to fail. */
 final class FailoverScenarios {
@@ -103,7 +102,7 @@ final class FailoverScenarios {
             existing("stepped-down",
                     "The vault is deployed at the lower stage proven, and the stacks of failover are left behind. Then"
                             + " the home region fails.",
-                    "Nothing changes, and people were told that failover is off.", vault -> {
+                    "Nothing changes, and people were paged that failover is off.", vault -> {
                         vault.deployAt("proven");
                         vault.loseHome();
                         vault.waitSlots(2 * Slots.WINDOW);
@@ -129,8 +128,8 @@ final class FailoverScenarios {
                     vault -> {
                         vault.warmSteps();
                         Manifest before = vault.buckets().listed(DR).getFirst();
-                        vault.awaitProof(before.id(), Optional.empty());
-                        vault.awaitProof(vault.takeSnapshot().id(), Optional.empty());
+                        vault.awaitProof(before.id());
+                        vault.proveNewSnapshot();
                         vault.damageNewerThan(before);
                         vault.loseHome();
                         vault.awaitEnd(Outcome.COMPLETED);

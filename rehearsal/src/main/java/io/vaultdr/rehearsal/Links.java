@@ -3,7 +3,6 @@ package io.vaultdr.rehearsal;
 import io.vaultdr.rehearsal.aws.Relay;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -15,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
@@ -86,7 +84,6 @@ public final class Links implements AutoCloseable {
         return Objects.requireNonNull(addresses.get(place), place);
     }
 
-    /** All places. */
     public List<String> places() {
         return List.copyOf(addresses.keySet());
     }
@@ -105,9 +102,7 @@ public final class Links implements AutoCloseable {
     public static final class Link {
         private final String place;
         private final String host;
-        private final int port;
-        private final ServerSocket listener;
-        private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
+        private final Relay listener;
         private final Map<Socket, Long> slowed = new ConcurrentHashMap<>();
         private volatile Duration delay = Duration.ZERO;
         private boolean cut;
@@ -116,8 +111,8 @@ public final class Links implements AutoCloseable {
         private Link(String place, String host, InetAddress address, int port) {
             this.place = place;
             this.host = host;
-            this.port = port;
-            listener = Relay.listen(address, port, this::carry);
+            var server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+            listener = Relay.listen(address, port, client -> Relay.carry(client, server, delay, this::passes));
         }
 
         /** From now on nothing passes, in neither direction. */
@@ -147,20 +142,6 @@ public final class Links implements AutoCloseable {
             return slowed.values().stream().mapToLong(Long::longValue).max().orElse(0);
         }
 
-        private void carry(Socket client) {
-            clients.add(client);
-            try {
-                if (passes(client, 0)) {
-                    Relay.carry(client, new InetSocketAddress(InetAddress.getLoopbackAddress(), port), delay,
-                            this::passes);
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            } finally {
-                clients.remove(client);
-            }
-        }
-
         /** Waits while the link is cut or slow; false when it was closed. */
         private boolean passes(Socket from, int count) throws InterruptedException {
             long limit;
@@ -177,16 +158,9 @@ public final class Links implements AutoCloseable {
             return !listener.isClosed();
         }
 
-        private void close() {
-            try {
-                listener.close();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-            synchronized (this) {
-                notifyAll();
-            }
-            clients.forEach(Relay::reset);
+        private synchronized void close() {
+            listener.close();
+            notifyAll();
         }
     }
 }

@@ -15,11 +15,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** The cluster is used by several applications, and each says what it experienced. */
-final class LivedInScenario {
+record LivedInScenario(ExistingVault vault, Postgres database) {
     private static final String AUDITOR = "auditor";
     private static final String TENANT = "tenant";
     private static final String DATABASE_USER = "database user";
@@ -40,14 +39,6 @@ final class LivedInScenario {
      * the user when the lease ends.
      */
     private static final Duration LEASE = Duration.ofSeconds(60);
-
-    private final ExistingVault vault;
-    private final Postgres database;
-
-    private LivedInScenario(ExistingVault vault, Postgres database) {
-        this.vault = vault;
-        this.database = database;
-    }
 
     static final Scenario<ExistingVault> LIVED_IN = new Scenario<>("lived-in",
             "The home region fails, and its cluster is one as people have it: an audit log, a tenant with a seal of its"
@@ -102,7 +93,7 @@ final class LivedInScenario {
         vault.home("POST", "transit/keys/orders/rotate", Map.of()).expect();
         String newer = encrypted();
         vault.note(Tone.PLAIN, "since the snapshot a lease was renewed and a key rotated");
-        vault.check("the snapshot is proven", vault.awaitProof(taken.id(), Optional.empty()).proven());
+        vault.check("the snapshot is proven", vault.awaitProof(taken.id()).proven());
         boolean announced = vault.home("GET", "sys/leader")
                 .body()
                 .path("leader_address")
@@ -141,10 +132,8 @@ final class LivedInScenario {
                 .asText();
         // It is sealed at first.
         vault.home("POST", UNSEAL, Map.of("key", share)).expect();
-        vault.await("an engine of the tenant",
-                () -> vault.home("POST", "tenant/sys/mounts/own", Map.of("type", "kv")).status() == 204
-                        ? Optional.of("home has a tenant with a seal of its own")
-                        : Optional.empty());
+        vault.awaitThat("home has a tenant with a seal of its own",
+                () -> vault.home("POST", "tenant/sys/mounts/own", Map.of("type", "kv")).status() == 204);
         vault.home("POST", SECRET, Map.of("key", "the tenant's")).expect();
         return share;
     }
@@ -152,10 +141,8 @@ final class LivedInScenario {
     private void reopen(String share) throws Exception {
         int shut = dr("GET", SECRET, Map.of());
         vault.call(Side.DR, "POST", UNSEAL, Map.of("key", share)).expect();
-        vault.await("the tenant's secret", Duration.ofSeconds(30),
-                () -> dr("GET", SECRET, Map.of()) == 200
-                        ? Optional.of("the tenant's owner unsealed it")
-                        : Optional.empty());
+        vault.awaitThat("the tenant's owner unsealed it", Duration.ofSeconds(30),
+                () -> dr("GET", SECRET, Map.of()) == 200);
         vault.application(TENANT, shut == 503,
                 "got " + shut + " for its secret until its owner unsealed it with the old share");
     }
@@ -188,8 +175,7 @@ final class LivedInScenario {
 
     /** The restored server knows the lease as it was in the snapshot, and ends it. */
     private void awaitDeletion(JsonNode user, boolean letIn) throws Exception {
-        vault.await("the end of the database user", LEASE.plusSeconds(30),
-                () -> letsIn(user) ? Optional.empty() : Optional.of("the database doesn't let its user in any more"));
+        vault.awaitThat("the database doesn't let its user in any more", LEASE.plusSeconds(30), () -> !letsIn(user));
         boolean again = letsIn(vault.call(Side.DR, "GET", "database/creds/orders", Map.of()).expect().body());
         vault.application(DATABASE_USER, letIn && again,
                 "was deleted in the live database, although its lease had been renewed for an hour; a new user "

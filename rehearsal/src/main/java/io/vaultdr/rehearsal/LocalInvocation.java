@@ -30,12 +30,8 @@ public final class LocalInvocation {
      * What to run.
      *
      * @param root the project's folder
-     * @param config the configuration to synthesise
      * @param functionsZip the zip that Maven built
-     * @param function the function's name
      * @param event the event's JSON
-     * @param region the function's region
-     * @param alias the alias to call
      */
     public record Options(Path root, Path config, Path functionsZip, String function, String event, String region,
             String alias) {}
@@ -63,7 +59,7 @@ public final class LocalInvocation {
     private static int run(Config config, Options options, PrintStream out, PrintStream err) throws IOException {
         Path scratch = Files.createTempDirectory("vault-dr-invoke");
         try (var processes = new ChildProcesses(scratch);
-                var aws = SimulatedAws.start(new SimulatedAws.Setup(options.root, scratch, Slots.DEFAULT_LENGTH,
+                var aws = new SimulatedAws(new SimulatedAws.Setup(options.root, scratch, Slots.DEFAULT_LENGTH,
                         processes::start, event -> print(event, err)))) {
             Path assembly = scratch.resolve("cdk.out");
             VaultDrApp.synth(config, options.functionsZip, assembly);

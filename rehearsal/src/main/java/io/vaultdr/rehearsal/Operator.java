@@ -1,10 +1,9 @@
 package io.vaultdr.rehearsal;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.vaultdr.rehearsal.Console.Tone;
-import io.vaultdr.runtime.Json;
+import io.vaultdr.rehearsal.aws.Trees;
 import io.vaultdr.testing.ServerProgram;
 
 import java.io.BufferedReader;
@@ -25,24 +24,15 @@ import java.util.function.Supplier;
 /**
  * The person who runs the vault: types {@code vault-dr} commands in the folder of {@code vault-dr.yaml}, signed in to
  * the rehearsal's AWS account and to home.
+ *
+ * @param hosts the hosts file with the servers' addresses
  */
-public final class Operator {
+public record Operator(RehearsalContext context, Path hosts, Supplier<String> token) {
     /** Longer than any command takes. The longest is a drill. */
     private static final Duration LONGEST = Duration.ofMinutes(5);
 
     /** Longer lines are cut on the console. */
     private static final int SHOWN = 150;
-
-    private final RehearsalContext context;
-    private final Path hosts;
-    private final Supplier<String> token;
-
-    /** An operator who finds the servers' addresses in {@code hosts}. */
-    public Operator(RehearsalContext context, Path hosts, Supplier<String> token) {
-        this.context = context;
-        this.hosts = hosts;
-        this.token = token;
-    }
 
     /** How a command ended, and what it printed. */
     public record Ran(int exit, List<String> lines) {
@@ -53,11 +43,7 @@ public final class Operator {
 
         /** The JSON of a command with {@code --json}. */
         JsonNode json() {
-            try {
-                return Json.MAPPER.readTree(lines.getLast());
-            } catch (JsonProcessingException e) {
-                throw new IllegalStateException("expected a line of JSON, found " + lines, e);
-            }
+            return Trees.parse(lines.getLast());
         }
     }
 

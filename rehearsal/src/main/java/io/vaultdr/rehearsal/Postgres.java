@@ -64,7 +64,6 @@ final class Postgres implements AutoCloseable {
         return port;
     }
 
-    /** Its administrator's password. */
     String password() {
         return password;
     }

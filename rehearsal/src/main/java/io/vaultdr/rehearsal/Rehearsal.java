@@ -58,7 +58,7 @@ final class Rehearsal<V extends RehearsedVault> {
     boolean play() throws Exception {
         printHead();
         boolean asExpected = false;
-        try (var aws = SimulatedAws.start(
+        try (var aws = new SimulatedAws(
                 new SimulatedAws.Setup(options.root(), scratch, slots.length(), processes::start, events::add))) {
             var context = new RehearsalContext(options.commands(), console, scratch, processes, slots, events, aws,
                     ServerSeals.create(aws, scratch), options.delay());
@@ -104,7 +104,7 @@ final class Rehearsal<V extends RehearsedVault> {
                 clients.start(strategy.clients(), login);
                 strategy.ticks().forEach(tick -> repeat(clock, Duration.ofMillis(options.fast() ? 20 : 100), tick));
                 Manifest first = vault.takeSnapshot();
-                strategy.watch(() -> vault.awaitProof(first.id(), Optional.empty()));
+                strategy.watch(() -> vault.awaitProof(first.id()));
                 vault.awaitSteady();
                 vault.mark("all is well");
                 Instant begun = Instant.now();
@@ -162,8 +162,9 @@ final class Rehearsal<V extends RehearsedVault> {
         Course course = strategy.course(clients, start, end);
         FailoverTimes times = course.times();
         EndState state = new EndState(slots.length(), vault.eventAt(), course.failover(), writes, clients.written(),
-                clients.read(), course.pauses(), badSnapshots(vault), pages.stream().map(Report.Page::subject).toList(),
-                vault.failedChecks(), context.aws().callsNotGranted());
+                clients.read(), course.pauses(), vault.buckets().problems(),
+                pages.stream().map(Report.Page::subject).toList(), vault.failedChecks(),
+                context.aws().callsNotGranted());
         List<String> differences = new ArrayList<>(broken.stream().toList());
         differences.addAll(state.differences(scenario.expectation()));
 
@@ -197,21 +198,6 @@ final class Rehearsal<V extends RehearsedVault> {
                 course.pauses(), context.aws().notApplied(), state.callsNotGranted(), context.aws().changedByFast(),
                 models, findings, vault.applications(), pages, marks, spans,
                 Timeline.writes(clients.attempts(), start, end), console.lines());
-    }
-
-    /** What is wrong with listed snapshots, except those that the scenario damaged. */
-    private static List<String> badSnapshots(RehearsedVault vault) throws IOException {
-        List<String> bad = new ArrayList<>();
-        for (String region : Buckets.REGIONS) {
-            for (Manifest manifest : vault.aws().isLost(region)
-                    ? List.<Manifest>of()
-                    : vault.buckets().listed(region)) {
-                if (!vault.damaged().contains(manifest.id())) {
-                    vault.buckets().problem(region, manifest).ifPresent(bad::add);
-                }
-            }
-        }
-        return bad;
     }
 
     /** Keeps the logs of servers and functions, because the scratch directory is deleted. */

@@ -20,7 +20,7 @@ public final class Rehearse {
      *
      * @param root the project's folder
      * @param scenario one of {@link #scenarios}
-     * @param fast whether a slot lasts one second instead of ten
+     * @param fast whether a slot lasts two seconds instead of ten
      * @param report where to write the report; empty for a folder below {@code root}
      * @param colour whether the output is a terminal
      * @param commands the main class of the command line, which operators use in a scenario

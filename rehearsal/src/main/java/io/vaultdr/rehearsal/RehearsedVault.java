@@ -1,8 +1,6 @@
 package io.vaultdr.rehearsal;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.vaultdr.aws.DynamoDbLedger;
 import io.vaultdr.failover.Incident;
@@ -11,13 +9,12 @@ import io.vaultdr.model.Side;
 import io.vaultdr.model.Slots;
 import io.vaultdr.model.VaultId;
 import io.vaultdr.rehearsal.Console.Tone;
+import io.vaultdr.rehearsal.aws.EventRules;
 import io.vaultdr.rehearsal.aws.Machines;
 import io.vaultdr.rehearsal.aws.SimulatedAws;
-import io.vaultdr.runtime.Json;
+import io.vaultdr.rehearsal.aws.Trees;
 import io.vaultdr.snapshot.Manifest;
 import io.vaultdr.snapshot.Proof;
-
-import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 import java.net.URI;
 import java.nio.file.Path;
@@ -31,9 +28,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -68,8 +65,8 @@ public abstract class RehearsedVault implements AutoCloseable {
         this.aws = context.aws();
         this.slots = context.slots();
         this.buckets = new Buckets(aws);
-        this.ledger = new DynamoDbLedger(aws.clients().at(DynamoDbClient.builder(), VaultConfig.DR).build(),
-                VaultConfig.name("ledger"), new VaultId(VaultConfig.VAULT));
+        this.ledger = new DynamoDbLedger(aws.clients().dynamoDb(VaultConfig.DR), VaultConfig.name("ledger"),
+                new VaultId(VaultConfig.VAULT));
     }
 
     /** Writes the vault's configuration; {@code zone} is the id of the hosted zone. */
@@ -89,11 +86,6 @@ public abstract class RehearsedVault implements AutoCloseable {
 
     /** What isn't real about the servers. */
     protected abstract List<Report.Model> models();
-
-    /** The snapshots that the scenario itself damaged. */
-    Set<String> damaged() {
-        return Set.of();
-    }
 
     /** Waits until a scenario may begin. */
     protected void awaitSteady() throws Exception {}
@@ -126,7 +118,6 @@ public abstract class RehearsedVault implements AutoCloseable {
                 .toList();
     }
 
-    /** The simulated AWS. */
     public SimulatedAws aws() {
         return aws;
     }
@@ -187,7 +178,6 @@ public abstract class RehearsedVault implements AutoCloseable {
         }
     }
 
-    /** Lets {@code count} slots pass. */
     public void waitSlots(int count) throws InterruptedException {
         console.say(Tone.SOFT, "waiting " + count + " slots, " + Report.text(slots.span(count)));
         Thread.sleep(slots.span(count));
@@ -198,7 +188,17 @@ public abstract class RehearsedVault implements AutoCloseable {
         await(what, slots.span(2 * Slots.WINDOW).plus(PATIENCE), found);
     }
 
+    /** Waits until something is true, and says {@code sentence} then. */
+    public void awaitThat(String sentence, BooleanSupplier holds) throws Exception {
+        await("'" + sentence + "'", () -> Optional.of(sentence).filter(_ -> holds.getAsBoolean()));
+    }
+
     /** The same with a limit of its own. */
+    public void awaitThat(String sentence, Duration limit, BooleanSupplier holds) throws Exception {
+        await("'" + sentence + "'", limit, () -> Optional.of(sentence).filter(_ -> holds.getAsBoolean()));
+    }
+
+    /** Waits until {@code found} has a sentence to say, for {@code limit} at most. */
     public void await(String what, Duration limit, Supplier<Optional<String>> found) throws Exception {
         Instant end = Instant.now().plus(limit);
         while (true) {
@@ -256,15 +256,20 @@ public abstract class RehearsedVault implements AutoCloseable {
         if (answer.error().isPresent()) {
             throw new IllegalStateException(purpose + " failed: " + answer.error().get() + " " + answer.payload());
         }
-        try {
-            return Json.MAPPER.readTree(answer.payload());
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(purpose + ": expected JSON, got " + answer.payload(), e);
-        }
+        return Trees.parse(answer.payload());
+    }
+
+    /** Takes a snapshot, and waits for its proof. */
+    public Proof proveNewSnapshot() throws Exception {
+        return awaitProof(takeSnapshot().id());
+    }
+
+    public Proof awaitProof(String snapshot) throws Exception {
+        return awaitProof(snapshot, Optional.empty());
     }
 
     /** Waits for a proof of the snapshot, but not for {@code before}. */
-    public Proof awaitProof(String snapshot, Optional<Proof> before) throws Exception {
+    Proof awaitProof(String snapshot, Optional<Proof> before) throws Exception {
         await("a proof of " + snapshot,
                 () -> buckets.proof(snapshot)
                         .filter(it -> !before.equals(Optional.of(it)))
@@ -287,17 +292,7 @@ public abstract class RehearsedVault implements AutoCloseable {
 
     /** The event that a schedule sends in {@code minute}. */
     protected static String scheduledEvent(Instant minute) {
-        ObjectNode event = Json.MAPPER.createObjectNode();
-        event.put("version", "0")
-                .put("id", "00000000-0000-0000-0000-000000000000")
-                .put("detail-type", "Scheduled Event")
-                .put("source", "aws.events")
-                .put("account", VaultConfig.ACCOUNT)
-                .put("time", minute.toString())
-                .put("region", VaultConfig.HOME);
-        event.putArray("resources");
-        event.putObject("detail");
-        return event.toString();
+        return EventRules.ofSchedule(VaultConfig.HOME, "the rehearsal", minute);
     }
 
     /** Waits until people are paged with a subject that holds these words. */

@@ -56,7 +56,6 @@ public record Report(String result, String scenario, String what, String expecte
         List<SimulatedAws.NotApplied> notApplied, List<String> callsNotGranted, List<String> changedByFast,
         List<Model> modelled, List<String> findings, Map<String, String> experienced, List<Page> pages,
         List<Mark> marks, List<Span> spans, List<Interval> writes, List<String> console) {
-
     /**
      * A step of the failover.
      *
@@ -67,7 +66,6 @@ public record Report(String result, String scenario, String what, String expecte
     /** What the clients saw that read. */
     record Readers(int count, int reads, int errors, long longestGapMillis) {}
 
-    /** A moment in the timeline. */
     record Mark(Instant at, String text) {}
 
     /** A state in the timeline, in the lane of that name; {@code kind} decides the colour. */

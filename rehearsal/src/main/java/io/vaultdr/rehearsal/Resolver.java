@@ -46,7 +46,6 @@ public final class Resolver {
         }
     }
 
-    /** The two records' weights. */
     public record Weights(int home, int dr) {}
 
     /** The state of Route 53. */
@@ -54,7 +53,6 @@ public final class Resolver {
         /** The newest weights. */
         Weights weights();
 
-        /** How many flags there are. */
         int flags();
 
         /** Whether a health checker finds this flag. */

@@ -3,7 +3,6 @@ package io.vaultdr.rehearsal;
 import io.vaultdr.infra.config.Names;
 import io.vaultdr.rehearsal.aws.SimulatedAws;
 
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.route53.Route53Client;
 import software.amazon.awssdk.services.route53.model.HealthCheck;
 import software.amazon.awssdk.services.route53.model.HealthCheckConfig;
@@ -40,7 +39,7 @@ final class Route53Records implements Resolver.Zone {
 
     Route53Records(SimulatedAws aws, double pace) {
         this.aws = aws;
-        this.route53 = aws.clients().at(Route53Client.builder(), Region.AWS_GLOBAL.id()).build();
+        this.route53 = aws.clients().route53();
         this.zoneId = route53.listHostedZones().hostedZones().getFirst().id();
         HealthCheckConfig check = route53.listHealthChecks()
                 .healthChecks()

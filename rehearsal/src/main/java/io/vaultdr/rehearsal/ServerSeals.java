@@ -5,13 +5,16 @@ import io.vaultdr.rehearsal.aws.SimulatedAws;
 import io.vaultdr.testing.ServerProgram;
 import io.vaultdr.testing.TestSeal;
 
-import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
+import software.amazon.awssdk.services.kms.KmsClient;
+import software.amazon.awssdk.services.kms.model.KeyMetadata;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -26,30 +29,32 @@ public record ServerSeals(Map<Side, TestSeal> seals) {
     /** Makes the keys. A static key is also put where proofs find it. */
     static ServerSeals create(SimulatedAws aws, Path scratch) throws IOException {
         if (ServerProgram.used().sealsByKms()) {
-            Map<String, String> keys = aws.createSealKey(VaultConfig.HOME, VaultConfig.DR, VaultConfig.WITNESS);
-            return new ServerSeals(Map.of(Side.HOME, kms(keys, VaultConfig.HOME, aws), Side.DR,
-                    kms(keys, VaultConfig.DR, aws), Side.THIRD, kms(keys, VaultConfig.WITNESS, aws)));
+            KmsClient kms = aws.clients().kms(VaultConfig.HOME);
+            KeyMetadata key = kms.createKey(it -> it.multiRegion(true)).keyMetadata();
+            Map<Side, TestSeal> seals = new EnumMap<>(Side.class);
+            for (Side side : List.of(Side.HOME, Side.DR, Side.THIRD)) {
+                String region = VaultConfig.region(side);
+                KeyMetadata own = side == Side.HOME
+                        ? key
+                        : kms.replicateKey(it -> it.keyId(key.keyId()).replicaRegion(region)).replicaKeyMetadata();
+                seals.put(side, TestSeal.byKms(own.arn(), region, aws.endpoint(), SERVERS));
+            }
+            return new ServerSeals(seals);
         }
         byte[] key = new byte[32];
         new SecureRandom().nextBytes(key);
-        try (var secrets = aws.clients().at(SecretsManagerClient.builder(), VaultConfig.DR).build()) {
-            secrets.createSecret(
-                    it -> it.name(VaultConfig.SEAL_KEY).secretString(Base64.getEncoder().encodeToString(key)));
-        }
+        aws.clients()
+                .secrets(VaultConfig.DR)
+                .createSecret(
+                        it -> it.name(VaultConfig.SEAL_KEY).secretString(Base64.getEncoder().encodeToString(key)));
         TestSeal seal = TestSeal.byFile(Files.write(scratch.resolve("seal.key"), key));
         return new ServerSeals(Map.of(Side.HOME, seal, Side.DR, seal, Side.THIRD, seal));
     }
 
-    private static TestSeal kms(Map<String, String> keys, String region, SimulatedAws aws) {
-        return TestSeal.byKms(keys.getOrDefault(region, ""), region, aws.endpoint(), SERVERS);
-    }
-
-    /** What unseals the servers of {@code side}. */
     public TestSeal of(Side side) {
         return Objects.requireNonNull(seals.get(side));
     }
 
-    /** What unseals the servers in {@code region}. */
     public TestSeal in(String region) {
         return of(seals.keySet()
                 .stream()

@@ -1,5 +1,7 @@
 package io.vaultdr.rehearsal;
 
+import static io.vaultdr.rehearsal.aws.Background.untilInterrupted;
+
 import io.vaultdr.rehearsal.aws.Machines.CommandResult;
 import io.vaultdr.rehearsal.aws.ProcessStarter;
 
@@ -53,10 +55,11 @@ public final class Systemctl implements AutoCloseable {
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
         this.unit = unit;
         this.processes = processes;
-        this.answers = Thread.ofVirtual().name("systemctl-" + machine.getFileName()).start(this::answer);
+        this.answers = Thread.ofVirtual()
+                .name("systemctl-" + machine.getFileName())
+                .start(untilInterrupted(this::answer));
     }
 
-    /** Where the program is. */
     public Path program() {
         return program;
     }
@@ -93,7 +96,7 @@ public final class Systemctl implements AutoCloseable {
         }
     }
 
-    private void answer() {
+    private void answer() throws InterruptedException {
         try {
             while (true) {
                 try (Stream<Path> files = Files.list(machine)) {
@@ -107,8 +110,6 @@ public final class Systemctl implements AutoCloseable {
                 }
                 Thread.sleep(POLL);
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         } catch (IOException e) {
             // The rehearsal has ended, and its files are gone.
             return;

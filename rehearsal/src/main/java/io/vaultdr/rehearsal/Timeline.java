@@ -20,11 +20,11 @@ final class Timeline {
 
     private Timeline() {}
 
-    /** What each vantage saw of home, slot by slot. */
+    /** What each region saw of home, slot by slot. */
     static List<Report.Span> evidence(EvidenceLog evidence, Slots slots, Instant start, Instant end) {
         List<Report.Span> spans = new ArrayList<>();
-        new TreeMap<>(evidence.between(slots.at(start), slots.at(end))).forEach((vantage, seen) -> seen
-                .forEach(it -> spans.add(new Report.Span("seen from " + vantage, it.evidence().name(),
+        new TreeMap<>(evidence.between(slots.at(start), slots.at(end))).forEach((region, seen) -> seen
+                .forEach(it -> spans.add(new Report.Span("seen from " + region, it.evidence().name(),
                         slots.start(it.slot()), slots.end(it.slot()), it.evidence().name()).since(start))));
         return spans;
     }

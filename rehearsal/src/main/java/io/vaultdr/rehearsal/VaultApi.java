@@ -3,6 +3,7 @@ package io.vaultdr.rehearsal;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.vaultdr.runtime.Json;
+import io.vaultdr.testing.BaoServer.Answer;
 
 import java.io.IOException;
 import java.net.URI;
@@ -13,6 +14,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+
 import javax.net.ssl.SSLContext;
 
 /**
@@ -22,9 +24,6 @@ import javax.net.ssl.SSLContext;
  * @param patience after this time a call has failed
  */
 public record VaultApi(HttpClient http, URI address, String token, Duration patience) {
-    /** An answer; the body is an empty object where it isn't JSON. */
-    public record Answer(int status, JsonNode body) {}
-
     /** An API without a token; {@code trust} holds the servers' certificate authority. */
     public static VaultApi at(SSLContext trust, URI address) {
         return new VaultApi(client(trust, Duration.ofSeconds(5)), address, "", Duration.ofSeconds(5));
@@ -38,13 +37,12 @@ public record VaultApi(HttpClient http, URI address, String token, Duration pati
                 .build();
     }
 
-    /** The same API with a token. */
     public VaultApi with(String other) {
         return new VaultApi(http, address, other, patience);
     }
 
     /**
-     * Calls the API.
+     * Calls the API. The body of the answer is an empty object where it isn't JSON.
      *
      * @param path below {@code /v1/}
      * @param body sent as JSON, unless it is empty
@@ -70,6 +68,15 @@ public record VaultApi(HttpClient http, URI address, String token, Duration pati
         }
     }
 
+    /** The same call, but the status is 0 without an answer. */
+    public Answer attempt(String method, String path, Map<String, ?> body) {
+        try {
+            return call(method, path, body);
+        } catch (IOException e) {
+            return new Answer(0, Json.MAPPER.createObjectNode());
+        }
+    }
+
     /** The body of a call that has to succeed. */
     public JsonNode expect(String method, String path, Map<String, ?> body) throws IOException {
         Answer answer = call(method, path, body);
@@ -81,21 +88,13 @@ public record VaultApi(HttpClient http, URI address, String token, Duration pati
 
     /** The {@code data} that a path has now; empty where the server doesn't answer it. */
     public Optional<JsonNode> read(String path) {
-        try {
-            Answer answer = call("GET", path, Map.of());
-            return answer.status() == 200 ? Optional.of(answer.body().path("data")) : Optional.empty();
-        } catch (IOException e) {
-            return Optional.empty();
-        }
+        Answer answer = attempt("GET", path, Map.of());
+        return answer.status() == 200 ? Optional.of(answer.data()) : Optional.empty();
     }
 
     /** The status of {@code sys/health}, 0 without an answer. */
     public int health() {
-        try {
-            return call("GET", "sys/health", Map.of()).status();
-        } catch (IOException e) {
-            return 0;
-        }
+        return attempt("GET", "sys/health", Map.of()).status();
     }
 
     @Override

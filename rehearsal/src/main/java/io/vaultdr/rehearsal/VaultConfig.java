@@ -54,7 +54,6 @@ public final class VaultConfig {
         return PREFIX + "-" + VAULT + "-" + purpose;
     }
 
-    /** The region of a side. */
     public static String region(Side side) {
         return switch (side) {
             case HOME -> HOME;

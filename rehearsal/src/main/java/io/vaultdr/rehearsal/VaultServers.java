@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,14 +41,12 @@ public final class VaultServers implements AutoCloseable {
     private final TestTls tls;
     private volatile String rootToken = "";
 
-    /** A server. */
     public record Node(Side side, int number, BaoServer server) {
         /** Such as {@code home-1}. */
         public String name() {
             return side + "-" + number;
         }
 
-        /** Whether it runs and leads. */
         boolean leads() {
             return server.running() && server.health() == 200;
         }
@@ -106,16 +105,8 @@ public final class VaultServers implements AutoCloseable {
 
     /** Starts home's servers and initialises the first, which then leads. */
     public void initialiseHome() {
-        List<Thread> starting = nodes(Side.HOME).stream()
-                .map(node -> Thread.ofPlatform().start(() -> node.server().start()))
-                .toList();
-        for (Thread thread : starting) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IllegalStateException("interrupted while servers start", e);
-            }
+        try (var threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory())) {
+            nodes(Side.HOME).forEach(node -> threads.execute(node.server()::start));
         }
         rootToken = nodes(Side.HOME).getFirst().server().initialize();
     }
@@ -140,16 +131,11 @@ public final class VaultServers implements AutoCloseable {
 
     /** How many nodes vote, as the first node of a side says. A restored server knows home's root token. */
     int voters(Side side) {
-        int voters = 0;
-        for (JsonNode server : nodes(side).getFirst()
+        JsonNode raft = nodes(side).getFirst()
                 .server()
                 .call("GET", "sys/storage/raft/configuration", rootToken, null)
-                .data()
-                .path("config")
-                .path("servers")) {
-            voters += server.path("voter").asBoolean() ? 1 : 0;
-        }
-        return voters;
+                .data();
+        return (int) raft.at("/config/servers").valueStream().filter(it -> it.path("voter").asBoolean()).count();
     }
 
     /** Waits for the node that leads a side. */

@@ -9,8 +9,6 @@ import io.vaultdr.model.Slots;
 import io.vaultdr.rehearsal.Console.Tone;
 import io.vaultdr.snapshot.Proof;
 
-import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** A vault with a standby: vantages probe home, and clients follow one DNS name. */
+/** A vault with a standby: several regions check home, and clients follow one DNS name. */
 public final class WarmStandby implements RehearsedStrategy {
     private final RehearsalContext context;
     private final RehearsedVault vault;
@@ -39,8 +37,8 @@ public final class WarmStandby implements RehearsedStrategy {
         this.vault = vault;
         this.drVoters = drVoters;
         this.slots = context.slots();
-        evidence = new DynamoDbEvidence(context.aws().clients().at(DynamoDbClient.builder(), VaultConfig.DR).build(),
-                VaultConfig.name("ledger"), VaultConfig.VANTAGES);
+        evidence = new DynamoDbEvidence(context.aws().clients().dynamoDb(VaultConfig.DR), VaultConfig.name("ledger"),
+                VaultConfig.VANTAGES);
         records = new Route53Records(context.aws(), context.pace());
         dns = new Resolver(records.model(), records);
     }
@@ -57,7 +55,7 @@ public final class WarmStandby implements RehearsedStrategy {
 
     @Override
     public void watch(Callable<Proof> proof) throws Exception {
-        var warmUp = new WarmUp(context, evidence);
+        var warmUp = new WarmUp(context.aws(), slots, evidence, context.console());
         warmUp.start(proof);
         context.aws().startClock();
         warmUp.awaitReady();
@@ -93,10 +91,8 @@ public final class WarmStandby implements RehearsedStrategy {
     public void awaitClients(Clients clients) throws Exception {
         if (vault.ledger().state().serving() == Side.DR) {
             Instant event = vault.eventAt().orElseThrow();
-            vault.await("the first write on the DR side",
-                    () -> dns.side() == Side.DR
-                            ? clients.firstAcknowledged(Side.DR, event).map(_ -> "clients write on the DR side")
-                            : Optional.empty());
+            vault.awaitThat("clients write on the DR side",
+                    () -> dns.side() == Side.DR && clients.firstAcknowledged(Side.DR, event).isPresent());
         }
     }
 

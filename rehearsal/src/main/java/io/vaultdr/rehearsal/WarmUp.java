@@ -4,6 +4,7 @@ import io.vaultdr.failover.EvidenceLog;
 import io.vaultdr.failover.Observation;
 import io.vaultdr.model.Slots;
 import io.vaultdr.rehearsal.Console.Tone;
+import io.vaultdr.rehearsal.aws.Background;
 import io.vaultdr.rehearsal.aws.SimulatedAws;
 import io.vaultdr.runtime.Event;
 import io.vaultdr.snapshot.Proof;
@@ -19,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Starts the functions that watch the vault, so that they run as if they had been deployed long ago. */
-final class WarmUp {
+record WarmUp(SimulatedAws aws, Slots slots, EvidenceLog evidence, Console console) {
     private static final Duration READY = Duration.ofSeconds(90);
     private static final String PROBE = "vault-dr-probe";
     private static final String EVALUATION = VaultConfig.name("evaluate-failover");
@@ -27,18 +28,6 @@ final class WarmUp {
     /** Runs all checks of a function and changes nothing. */
     private static final String CHECK = Event.json(Map.of("dryRun", true, "report", true, "vault", VaultConfig.VAULT))
             .toString();
-
-    private final RehearsalContext context;
-    private final SimulatedAws aws;
-    private final Slots slots;
-    private final EvidenceLog evidence;
-
-    WarmUp(RehearsalContext context, EvidenceLog evidence) {
-        this.context = context;
-        this.aws = context.aws();
-        this.slots = context.slots();
-        this.evidence = evidence;
-    }
 
     private static String event() {
         return RehearsedVault.scheduledEvent(Instant.now());
@@ -59,7 +48,7 @@ final class WarmUp {
             }
             // A probe runs until the next one takes over.
             Instant since = Instant.now();
-            probes.put(region, begin(() -> aws.invoke(region, PROBE, "live", event())));
+            probes.put(region, Background.begin(() -> aws.invoke(region, PROBE, "live", event())));
             while (Instant.now().isBefore(since.plus(READY))
                     && evidence.between(slots.at(since), slots.at(Instant.now()))
                             .getOrDefault(region, List.of())
@@ -74,19 +63,13 @@ final class WarmUp {
                 probe.getValue().get(READY.toSeconds(), TimeUnit.SECONDS);
             }
         }
-        // The alarms of all vantages and the schedule may start an evaluation at the same time.
+        // The alarms of all regions and the schedule may start an evaluation at the same time.
         VaultConfig.VANTAGES.forEach(_ -> aws.invokeLater(VaultConfig.DR, EVALUATION, "live", event()));
         aws.invoke(VaultConfig.DR, EVALUATION, "live", event());
-        context.console().say(Tone.GOOD, "probes and evaluation run");
+        console.say(Tone.GOOD, "probes and evaluation run");
     }
 
-    private static <T> FutureTask<T> begin(Callable<T> what) {
-        var task = new FutureTask<>(what);
-        Thread.ofVirtual().start(task);
-        return task;
-    }
-
-    /** Waits until every vantage has seen home serve, and the DR side is ready. */
+    /** Waits until every region that watches has seen home serve, and the DR side is ready. */
     void awaitReady() throws InterruptedException, TimeoutException {
         Instant since = Instant.now();
         String last = "nothing yet";
@@ -99,10 +82,10 @@ final class WarmUp {
                     .toList();
             var readiness = evidence.readiness();
             if (blind.isEmpty() && !readiness.isEmpty() && readiness.stream().allMatch(it -> it.missing().isEmpty())) {
-                context.console().say(Tone.GOOD, "every vantage sees home serve, and the DR side is ready");
+                console.say(Tone.GOOD, "every region that watches sees home serve, and the DR side is ready");
                 return;
             }
-            last = "vantages that don't see home: " + blind + "; the DR side: " + readiness;
+            last = "regions that don't see home: " + blind + "; the DR side: " + readiness;
             Thread.sleep(100);
         }
         throw new TimeoutException("the vault was not ready within " + READY.toSeconds() + " s: " + last);

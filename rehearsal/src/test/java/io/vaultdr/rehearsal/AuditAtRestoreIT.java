@@ -77,15 +77,15 @@ class AuditAtRestoreIT {
         try (var vault = new Vault(directory, audit("home's", directory.resolve("home.log")),
                 audit("DR's", directory.resolve("dr.log")))) {
             String before = Files.readString(vault.dr.configuration());
-            NodeConfiguration told = Json.MAPPER.readValue(vault.run("configuration").stdout(),
+            NodeConfiguration reported = Json.MAPPER.readValue(vault.run("configuration").stdout(),
                     NodeConfiguration.class);
             assertEquals(Map.of("file/", new AuditDevice("file", "DR's",
-                    Map.of("file_path", directory.resolve("dr.log").toString()), false)), told.audit());
+                    Map.of("file_path", directory.resolve("dr.log").toString()), false)), reported.audit());
 
             vault.promote();
 
             assertEquals(List.of("configuration", "without-audit", "restart"), vault.ran);
-            assertEquals(told.audit(), vault.devices(vault.dr));
+            assertEquals(reported.audit(), vault.devices(vault.dr));
             assertEquals(before, Files.readString(vault.dr.configuration()));
             assertTrue(Files.size(directory.resolve("dr.log")) > 0);
             assertTrue(vault.found.getFirst().contains("audit \"file\" \"file\""), vault.found::toString);

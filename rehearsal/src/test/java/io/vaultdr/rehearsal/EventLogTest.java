@@ -18,12 +18,12 @@ class EventLogTest {
     private static final Instant START = Instant.parse("2026-12-01T12:00:00Z");
 
     private final AtomicInteger givenUp = new AtomicInteger();
-    private final EventLog chronicle = new EventLog(
+    private final EventLog log = new EventLog(
             new Console(new PrintStream(OutputStream.nullOutputStream()), false, Clock.systemUTC()),
             givenUp::incrementAndGet);
 
     private void end(Duration at, String error) {
-        chronicle.add(new FunctionEnded(START.plus(at), "eu-west-1", "probe", Optional.empty(), Optional.of(error)));
+        log.add(new FunctionEnded(START.plus(at), "eu-west-1", "probe", Optional.empty(), Optional.of(error)));
     }
 
     @Test

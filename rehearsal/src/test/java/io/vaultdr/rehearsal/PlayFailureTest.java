@@ -14,7 +14,7 @@ class PlayFailureTest {
     private static final Path SCRATCH = Path.of("/tmp/rehearsal");
 
     @Test
-    void tellsAFullDiskInALine() {
+    void explainsAFullDiskInALine() {
         var thrown = new IllegalStateException("apply",
                 new UncheckedIOException(new IOException("No space left on device")));
 
@@ -25,7 +25,7 @@ class PlayFailureTest {
     }
 
     @Test
-    void tellsATakenPortInALine() {
+    void explainsATakenPortInALine() {
         var thrown = new AssertionError("server home-1 ended:\nError: listen tcp 127.0.0.1:8200: bind: address"
                 + " already in use\nsee the log");
 
@@ -36,7 +36,7 @@ class PlayFailureTest {
     }
 
     @Test
-    void tellsAnythingElseCauseByCause() {
+    void explainsAnythingElseCauseByCause() {
         var thrown = new IllegalStateException("one", new IOException("two"));
 
         assertEquals(List.of("could not be played: java.lang.IllegalStateException: one",

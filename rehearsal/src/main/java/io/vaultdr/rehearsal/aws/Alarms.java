@@ -1,5 +1,7 @@
 package io.vaultdr.rehearsal.aws;
 
+import static io.vaultdr.rehearsal.aws.Trees.texts;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -15,7 +17,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.StreamSupport;
 
 /**
  * Evaluates alarms as CloudWatch does: at the end of each period, and at least every minute. Actions follow a change of
@@ -39,7 +40,6 @@ final class Alarms {
     record Alarm(String region, String name, String arn, String description, Metrics.Id metric, Duration period,
             String statistic, int evaluated, int toAlarm, String comparison, double threshold, Missing missing,
             Duration warmUp, Map<State, List<String>> actions) {
-
         /**
          * Reads a template's alarm.
          *
@@ -114,10 +114,6 @@ final class Alarms {
                 }
             }
             return breaching >= toAlarm ? State.ALARM : State.OK;
-        }
-
-        private static List<String> texts(JsonNode array) {
-            return StreamSupport.stream(array.spliterator(), false).map(JsonNode::asText).toList();
         }
     }
 

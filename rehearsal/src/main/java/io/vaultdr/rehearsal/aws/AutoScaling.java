@@ -13,26 +13,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Auto Scaling's API in front of {@link Groups}. Operations that aren't known here are refused. */
-final class AutoScaling {
-    private final Groups groups;
-    private final Consumer<AwsEvent> events;
-
-    AutoScaling(Groups groups, Consumer<AwsEvent> events) {
-        this.groups = groups;
-        this.events = events;
-    }
-
-    /** Answers a call of the service. */
-    Message answer(Call call, String body) {
+record AutoScaling(Groups groups, Consumer<AwsEvent> events) implements Gateway.Service {
+    @Override
+    public Message answer(Call call, String body) {
         Map<String, String> form = Gateway.query(body);
         String operation = form.getOrDefault("Action", call.operation());
-        try {
-            String result = "<" + operation + "Result>" + result(call.region(), operation, form) + "</" + operation
-                    + "Result>";
-            return Gateway.xml(200, "<" + operation + "Response>" + result + "</" + operation + "Response>");
-        } catch (Groups.Refused e) {
-            return Gateway.failure(call, 400, e.code(), String.valueOf(e.getMessage()));
-        }
+        String result = "<" + operation + "Result>" + result(call.region(), operation, form) + "</" + operation
+                + "Result>";
+        return Gateway.xml(200, "<" + operation + "Response>" + result + "</" + operation + "Response>");
     }
 
     private String result(String region, String operation, Map<String, String> form) {
@@ -75,17 +63,17 @@ final class AutoScaling {
                         it -> element("InstanceRefreshId", it.id()) + element("AutoScalingGroupName", name)
                                 + element("Status", it.status()) + element("StatusReason", it.reason()));
             }
-            default -> throw new Groups.Refused("ValidationError", operation + " isn't simulated");
+            default -> throw Refused.invalid(operation + " isn't simulated");
         }
         return "";
     }
 
     /** An activity that goes on: a launch until the instance is in service, or an end until it is gone. */
-    private static String activity(Groups.Shown shown) {
-        String what = shown.state().counts() ? "Launching a new EC2 instance: " : "Terminating EC2 instance: ";
-        return element("ActivityId", UUID.randomUUID()) + element("AutoScalingGroupName", shown.instance().group())
-                + element("Description", what + shown.instance().id()) + element("Cause", "the rehearsal's group")
-                + element("StartTime", shown.since()) + element("StatusCode", "MidLifecycleAction")
+    private static String activity(Groups.InstanceView view) {
+        String what = view.state().counts() ? "Launching a new EC2 instance: " : "Terminating EC2 instance: ";
+        return element("ActivityId", UUID.randomUUID()) + element("AutoScalingGroupName", view.instance().group())
+                + element("Description", what + view.instance().id()) + element("Cause", "the rehearsal's group")
+                + element("StartTime", view.since()) + element("StatusCode", "MidLifecycleAction")
                 + element("Progress", 50);
     }
 

@@ -6,11 +6,9 @@ import java.util.Optional;
 
 /** Something that happened in the simulated AWS, for the console, the timeline and the report. */
 public sealed interface AwsEvent {
-    /** When it happened. */
     Instant at();
 
-    /** A function began to work; {@code cold} when its JVM had to be started. */
-    record FunctionStarted(Instant at, String region, String function, boolean cold) implements AwsEvent {}
+    record FunctionStarted(Instant at, String region, String function) implements AwsEvent {}
 
     /**
      * A function has ended.
@@ -24,13 +22,11 @@ public sealed interface AwsEvent {
     /** A function wrote a log line of the level WARN or ERROR. */
     record Logged(Instant at, String function, String level, String line) implements AwsEvent {}
 
-    /** An alarm changed its state. */
     record AlarmChanged(Instant at, String alarm, String from, String to) implements AwsEvent {}
 
     /** An execution of a state machine started or ended. */
     record ExecutionChanged(Instant at, String execution, String status) implements AwsEvent {}
 
-    /** An execution entered a state. */
     record StateEntered(Instant at, String execution, String state) implements AwsEvent {}
 
     /** A call was answered with AccessDenied, because the function's role doesn't grant it. */

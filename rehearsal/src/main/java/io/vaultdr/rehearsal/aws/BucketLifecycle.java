@@ -1,5 +1,7 @@
 package io.vaultdr.rehearsal.aws;
 
+import static io.vaultdr.rehearsal.aws.Trees.text;
+
 import com.fasterxml.jackson.databind.JsonNode;
 
 import software.amazon.awssdk.services.s3.S3Client;
@@ -10,7 +12,6 @@ import software.amazon.awssdk.services.s3.model.Tag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.StreamSupport;
 
 /** Applies the lifecycle rules of a bucket that move tagged objects at once. Rules about an object's age do nothing. */
 final class BucketLifecycle {
@@ -38,10 +39,9 @@ final class BucketLifecycle {
 
     private static boolean tagged(S3Client s3, String bucket, String key, JsonNode filters) {
         List<Tag> tags = s3.getObjectTagging(it -> it.bucket(bucket).key(key)).tagSet();
-        return StreamSupport.stream(filters.spliterator(), false)
-                .allMatch(filter -> tags.stream()
-                        .anyMatch(tag -> tag.key().equals(filter.path("Key").asText())
-                                && tag.value().equals(filter.path("Value").asText())));
+        return filters.valueStream()
+                .map(it -> Tag.builder().key(text(it, "Key")).value(text(it, "Value")).build())
+                .allMatch(tags::contains);
     }
 
     /** S3 changes the class in place. moto does so by a copy, and the old version is deleted here. */

@@ -1,85 +1,40 @@
 package io.vaultdr.rehearsal.aws;
 
+import static io.vaultdr.rehearsal.aws.Trees.text;
+import static io.vaultdr.rehearsal.aws.Trees.texts;
+
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.vaultdr.rehearsal.aws.GroupSpec.Hook;
+import io.vaultdr.rehearsal.aws.TemplateApplier.Resource;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.StreamSupport;
 
 /**
- * Puts the groups and load balancers of one stack together. Templates spread them over several resources: group, hooks,
- * launch template and subnets; load balancer, listener and target group. A shape that our templates don't have is
- * refused.
+ * Puts the groups and load balancers of one stack together. Templates spread them over several resources: group, launch
+ * template and subnets; load balancer, listener and target group. A shape that our templates don't have is refused.
  */
-final class ClusterResources {
-    private final String stack;
-    private final String region;
-    private final Map<String, String> zones = new HashMap<>();
-    private final Map<String, JsonNode> launchTemplates = new HashMap<>();
-    private final Map<String, String> profiles = new HashMap<>();
-    private final Map<String, JsonNode> targetGroups = new HashMap<>();
-    private final Map<String, String[]> loadBalancers = new HashMap<>();
-    private final Map<String, JsonNode> groups = new LinkedHashMap<>();
-    private final List<JsonNode> hooks = new ArrayList<>();
-    private final List<JsonNode> listeners = new ArrayList<>();
-
-    ClusterResources(String stack, String region) {
-        this.stack = stack;
-        this.region = region;
-    }
-
-    void subnet(String ref, JsonNode p) {
-        zones.put(ref, p.path("AvailabilityZone").asText());
-    }
-
-    void launchTemplate(String ref, JsonNode p) {
-        launchTemplates.put(ref, p.path("LaunchTemplateData"));
-    }
-
-    /** The role that an instance profile gives. */
-    void profile(String arn, JsonNode p) {
-        profiles.put(arn, p.path("Roles").path(0).asText());
-    }
-
-    void group(String name, JsonNode p) {
-        groups.put(name, p);
-    }
-
-    void hook(JsonNode p) {
-        hooks.add(p);
-    }
-
-    void targetGroup(String arn, JsonNode p) {
-        targetGroups.put(arn, p);
-    }
-
-    void loadBalancer(String arn, String name, String dnsName, JsonNode p) {
-        expect(p, "Type", "network");
-        loadBalancers.put(arn, new String[] {name, dnsName});
-    }
-
-    void listener(JsonNode p) {
-        listeners.add(p);
-    }
-
+record ClusterResources(String stack, String region, Collection<Resource> resources) {
     /** The groups, with the role of each one's instances. */
     Map<GroupSpec, String> groups() {
         Map<GroupSpec, String> all = new LinkedHashMap<>();
-        groups.forEach((name, p) -> {
-            JsonNode template = templateOf(name, p);
+        for (Resource group : Resource.all(resources, "AWS::AutoScaling::AutoScalingGroup")) {
+            String name = group.name();
+            JsonNode p = group.properties();
+            JsonNode template = find("AWS::EC2::LaunchTemplate", p.at("/LaunchTemplate/LaunchTemplateId").asText())
+                    .properties()
+                    .path("LaunchTemplateData");
             JsonNode metadata = template.path("MetadataOptions");
             expect(metadata, "HttpTokens", "required");
             Map<String, String> tags = new LinkedHashMap<>();
             for (JsonNode of : template.path("TagSpecifications")) {
-                if (of.path("ResourceType").asText().equals("instance")) {
+                if (text(of, "ResourceType").equals("instance")) {
                     of.path("Tags").forEach(tag -> put(tags, tag));
                 }
             }
@@ -101,31 +56,32 @@ final class ClusterResources {
                             .map(it -> draining(targetGroup(it)))
                             .max(Duration::compareTo)
                             .orElse(Duration.ZERO),
-                    Groups.BOOT, template.path("ImageId").asText());
+                    Groups.BOOT, text(template, "ImageId"));
             expect(p, "HealthCheckType", "EC2");
             all.put(spec, role(template));
-        });
+        }
         return all;
     }
 
     /** The load balancers, one listener each. */
     List<LoadBalancer.Spec> loadBalancers() {
         List<LoadBalancer.Spec> all = new ArrayList<>();
-        for (JsonNode listener : listeners) {
+        for (Resource resource : Resource.all(resources, "AWS::ElasticLoadBalancingV2::Listener")) {
+            JsonNode listener = resource.properties();
             expect(listener, "Protocol", "TCP");
             JsonNode action = listener.path("DefaultActions").path(0);
             expect(action, "Type", "forward");
-            String arn = action.path("TargetGroupArn").asText();
+            String arn = text(action, "TargetGroupArn");
             JsonNode target = targetGroup(arn);
             expect(target, "Protocol", "TCP");
             expect(target, "TargetType", "instance");
 
-            String[] names = Optional.ofNullable(loadBalancers.get(listener.path("LoadBalancerArn").asText()))
-                    .orElseThrow(() -> unknown("the load balancer of a listener"));
+            Resource balancer = find("AWS::ElasticLoadBalancingV2::LoadBalancer", text(listener, "LoadBalancerArn"));
+            expect(balancer.properties(), "Type", "network");
             String port = target.path("HealthCheckPort").asText("traffic-port");
-            all.add(new LoadBalancer.Spec(region, names[0], names[1], listener.path("Port").asInt(), arn,
-                    target.path("Port").asInt(),
-                    new LoadBalancer.Check(target.path("HealthCheckProtocol").asText().toLowerCase(Locale.ROOT),
+            all.add(new LoadBalancer.Spec(region, balancer.name(), balancer.attribute("DNSName"),
+                    listener.path("Port").asInt(), arn, target.path("Port").asInt(),
+                    new LoadBalancer.Check(text(target, "HealthCheckProtocol").toLowerCase(Locale.ROOT),
                             target.path("HealthCheckPath").asText("/"),
                             port.equals("traffic-port") ? target.path("Port").asInt() : Integer.parseInt(port),
                             target.path("Matcher").path("HttpCode").asText("200-399"),
@@ -138,35 +94,35 @@ final class ClusterResources {
     }
 
     private static void put(Map<String, String> tags, JsonNode tag) {
-        tags.put(tag.path("Key").asText(), tag.path("Value").asText());
+        tags.put(text(tag, "Key"), text(tag, "Value"));
     }
 
-    private JsonNode templateOf(String group, JsonNode p) {
-        return Optional.ofNullable(launchTemplates.get(p.path("LaunchTemplate").path("LaunchTemplateId").asText()))
-                .orElseThrow(() -> unknown("the launch template of group " + group));
+    private Resource find(String type, String ref) {
+        return Resource.all(resources, type)
+                .stream()
+                .filter(it -> it.physical().ref().equals(ref))
+                .findFirst()
+                .orElseThrow(() -> unknown(type + " " + ref));
     }
 
     private String role(JsonNode template) {
-        JsonNode profile = template.path("IamInstanceProfile");
-        return Optional.ofNullable(profiles.get(profile.path("Arn").asText(profile.path("Name").asText())))
-                .orElseThrow(() -> unknown("the instance profile " + profile));
+        String profile = template.at("/IamInstanceProfile/Arn").asText().replaceFirst(".*/", "");
+        return find("AWS::IAM::InstanceProfile", profile).properties().at("/Roles/0").asText();
     }
 
     private String zone(String subnet) {
-        return Optional.ofNullable(zones.get(subnet)).orElseThrow(() -> unknown("the zone of subnet " + subnet));
+        return text(find("AWS::EC2::Subnet", subnet).properties(), "AvailabilityZone");
     }
 
     private JsonNode targetGroup(String arn) {
-        return Optional.ofNullable(targetGroups.get(arn)).orElseThrow(() -> unknown("the target group " + arn));
+        return find("AWS::ElasticLoadBalancingV2::TargetGroup", arn).properties();
     }
 
     private List<Hook> hooks(String group, JsonNode p) {
-        List<JsonNode> all = new ArrayList<>();
-        p.path("LifecycleHookSpecificationList").forEach(all::add);
-        hooks.stream().filter(it -> it.path("AutoScalingGroupName").asText().equals(group)).forEach(all::add);
-        List<Hook> read = all.stream()
-                .map(it -> new Hook(it.path("LifecycleHookName").asText(), launching(it),
-                        seconds(it, "HeartbeatTimeout", 3_600), it.path("DefaultResult").asText().equals("CONTINUE")))
+        List<Hook> read = p.path("LifecycleHookSpecificationList")
+                .valueStream()
+                .map(it -> new Hook(text(it, "LifecycleHookName"), launching(it),
+                        seconds(it, "HeartbeatTimeout", 3_600), text(it, "DefaultResult").equals("CONTINUE")))
                 .toList();
         if (read.stream().map(Hook::launching).distinct().count() != read.size()) {
             throw new IllegalArgumentException(stack + ": group " + group + " has two hooks of a kind: " + read);
@@ -175,7 +131,7 @@ final class ClusterResources {
     }
 
     private boolean launching(JsonNode hook) {
-        String transition = hook.path("LifecycleTransition").asText();
+        String transition = text(hook, "LifecycleTransition");
         return switch (transition) {
             case "autoscaling:EC2_INSTANCE_LAUNCHING" -> true;
             case "autoscaling:EC2_INSTANCE_TERMINATING" -> false;
@@ -185,7 +141,7 @@ final class ClusterResources {
 
     private static Duration draining(JsonNode targetGroup) {
         for (JsonNode attribute : targetGroup.path("TargetGroupAttributes")) {
-            if (attribute.path("Key").asText().equals("deregistration_delay.timeout_seconds")) {
+            if (text(attribute, "Key").equals("deregistration_delay.timeout_seconds")) {
                 return Duration.ofSeconds(attribute.path("Value").asLong());
             }
         }
@@ -196,14 +152,10 @@ final class ClusterResources {
         return Duration.ofSeconds(p.path(name).asLong(otherwise));
     }
 
-    private static List<String> texts(JsonNode array) {
-        return StreamSupport.stream(array.spliterator(), false).map(JsonNode::asText).toList();
-    }
-
     private void expect(JsonNode p, String name, String expected) {
         if (!p.path(name).asText().equals(expected)) {
             throw new IllegalArgumentException(
-                    stack + ": " + name + " is " + p.path(name) + ", only " + expected + " is carried out here");
+                    stack + ": " + name + " is " + p.path(name) + ", only " + expected + " is simulated");
         }
     }
 

@@ -14,25 +14,19 @@ import java.util.stream.Collectors;
  * EC2's DescribeInstances, by which servers find each other: the running instances of a region that carry a tag, with
  * their addresses. Other operations and filters are refused.
  */
-final class Ec2 {
-    private final Groups groups;
-
-    Ec2(Groups groups) {
-        this.groups = groups;
-    }
-
-    /** Answers a call of the service. */
-    Message answer(Call call, String body) {
+record Ec2(Groups groups) implements Gateway.Service {
+    @Override
+    public Message answer(Call call, String body) {
         Map<String, String> form = Gateway.query(body);
         if (!form.getOrDefault("Action", "").equals("DescribeInstances")) {
-            return Gateway.failure(call, 400, "InvalidAction", form.get("Action") + " isn't simulated");
+            throw new Refused(400, "InvalidAction", form.get("Action") + " isn't simulated");
         }
         List<Instance> found = groups.running().stream().filter(it -> it.region().equals(call.region())).toList();
         for (int i = 1; form.containsKey("Filter." + i + ".Name"); i++) {
             String filter = "Filter." + i + ".";
             String name = form.getOrDefault(filter + "Name", "");
             if (!name.startsWith("tag:") && !name.equals("instance-state-name")) {
-                return Gateway.failure(call, 400, "InvalidParameterValue", "the filter " + name + " isn't simulated");
+                throw new Refused(400, "InvalidParameterValue", "the filter " + name + " isn't simulated");
             }
             Set<String> values = new HashSet<>();
             for (int n = 1; form.containsKey(filter + "Value." + n); n++) {

@@ -5,66 +5,40 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vaultdr.runtime.Json;
 import io.vaultdr.testing.Moto;
 
-import software.amazon.event.ruler.Machine;
+import software.amazon.event.ruler.RuleCompiler;
+import software.amazon.event.ruler.Ruler;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 
-/** The rules of EventBridge that have event patterns. The library event-ruler matches them. */
-final class EventRules {
+/** The events of EventBridge, and its rules with event patterns. The library event-ruler matches them. */
+public final class EventRules {
     /** A rule. Its targets get the event unchanged. */
-    record Rule(String region, String name, String arn, String pattern, List<TemplateApplier.Target> to) {}
+    record Rule(String region, String arn, String pattern, List<TemplateApplier.Target> to) {
+        /** Throws {@link IllegalArgumentException} for a pattern that EventBridge would refuse. */
+        Rule {
+            String mistake = RuleCompiler.check(pattern);
+            if (mistake != null) {
+                throw new IllegalArgumentException(arn + ": its event pattern can't be read: " + mistake);
+            }
+        }
 
-    /** The services whose events are simulated. */
-    static final Set<String> SOURCES = Set.of("aws.autoscaling", "aws.cloudwatch", "aws.s3");
-
-    private final Map<String, Rule> rules = new HashMap<>();
-    private final Map<String, Machine> machines = new HashMap<>();
-
-    /**
-     * Rules of several regions.
-     *
-     * @throws IllegalArgumentException for a pattern that EventBridge would refuse
-     */
-    EventRules(List<Rule> all) {
-        for (Rule rule : all) {
-            rules.put(rule.arn(), rule);
+        boolean matches(String event) {
             try {
-                machines.computeIfAbsent(rule.region(), region -> Machine.builder().build())
-                        .addRule(rule.arn(), rule.pattern());
-            } catch (IOException e) {
-                throw new IllegalArgumentException(rule.arn() + ": its event pattern can't be read: " + e.getMessage(),
-                        e);
+                return Ruler.matchesRule(event, pattern);
+            } catch (Exception e) {
+                throw new IllegalStateException("the rehearsal made an event that isn't JSON", e);
             }
         }
     }
 
-    /** The rules in {@code region} that match. */
-    List<Rule> matching(String region, String event) {
-        Machine machine = machines.get(region);
-        if (machine == null) {
-            return List.of();
-        }
-        try {
-            return machine.rulesForJSONEvent(event).stream().map(this::rule).toList();
-        } catch (Exception e) {
-            throw new IllegalStateException("the rehearsal made an event that isn't JSON", e);
-        }
-    }
+    /** The services whose events are simulated. */
+    static final Set<String> SOURCES = Set.of("aws.autoscaling", "aws.cloudwatch", "aws.s3");
 
-    private Rule rule(String arn) {
-        Rule rule = rules.get(arn);
-        if (rule == null) {
-            throw new IllegalStateException("a rule matched that isn't there: " + arn);
-        }
-        return rule;
-    }
+    private EventRules() {}
 
     /** What can happen to an object. */
     enum ObjectEvent {
@@ -133,6 +107,13 @@ final class EventRules {
     private static String group(String region, String name) {
         return "arn:aws:autoscaling:%s:%s:autoScalingGroup:%s:autoScalingGroupName/%s".formatted(region, Moto.ACCOUNT,
                 UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)), name);
+    }
+
+    /** The event that a schedule sends at {@code time}; {@code rule} is the schedule's ARN. */
+    public static String ofSchedule(String region, String rule, Instant time) {
+        ObjectNode event = event(region, "Scheduled Event", "aws.events", rule, time);
+        event.putObject("detail");
+        return event.toString();
     }
 
     /** An event without its detail. */

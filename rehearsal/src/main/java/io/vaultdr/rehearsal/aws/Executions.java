@@ -1,5 +1,7 @@
 package io.vaultdr.rehearsal.aws;
 
+import static io.vaultdr.rehearsal.aws.Background.untilInterrupted;
+
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.sfn.SfnClient;
 import software.amazon.awssdk.services.sfn.model.ExecutionStatus;
@@ -34,13 +36,7 @@ final class Executions {
     /** Watches an execution until it ends; a second call for the same one does nothing. */
     void watch(String region, String arn) {
         if (!arn.isEmpty() && watched.add(arn)) {
-            threads.execute(() -> {
-                try {
-                    follow(region, arn);
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                }
-            });
+            threads.execute(untilInterrupted(() -> follow(region, arn)));
         }
     }
 
@@ -48,29 +44,28 @@ final class Executions {
         String name = arn.substring(arn.lastIndexOf(':') + 1);
         events.accept(new AwsEvent.ExecutionChanged(Instant.now(), name, "RUNNING"));
         int seen = 0;
-        try (SfnClient client = aws.at(SfnClient.builder(), region).build()) {
-            while (!Thread.currentThread().isInterrupted()) {
-                try {
-                    ExecutionStatus status = client.describeExecution(e -> e.executionArn(arn)).status();
-                    List<HistoryEvent> history = client.getExecutionHistory(e -> e.executionArn(arn).maxResults(1000))
-                            .events();
-                    for (HistoryEvent event : history.subList(seen, history.size())) {
-                        if (event.stateEnteredEventDetails() != null) {
-                            events.accept(new AwsEvent.StateEntered(event.timestamp(), name,
-                                    event.stateEnteredEventDetails().name()));
-                        }
+        SfnClient client = aws.states(region);
+        while (!Thread.currentThread().isInterrupted()) {
+            try {
+                ExecutionStatus status = client.describeExecution(e -> e.executionArn(arn)).status();
+                List<HistoryEvent> history = client.getExecutionHistory(e -> e.executionArn(arn).maxResults(1000))
+                        .events();
+                for (HistoryEvent event : history.subList(seen, history.size())) {
+                    if (event.stateEnteredEventDetails() != null) {
+                        events.accept(new AwsEvent.StateEntered(event.timestamp(), name,
+                                event.stateEnteredEventDetails().name()));
                     }
-                    seen = history.size();
-                    if (status != ExecutionStatus.RUNNING) {
-                        count(region, arn, status);
-                        events.accept(new AwsEvent.ExecutionChanged(Instant.now(), name, status.toString()));
-                        return;
-                    }
-                } catch (SdkException _) {
-                    // moto is busy. The next look will tell.
                 }
-                Thread.sleep(EVERY);
+                seen = history.size();
+                if (status != ExecutionStatus.RUNNING) {
+                    count(region, arn, status);
+                    events.accept(new AwsEvent.ExecutionChanged(Instant.now(), name, status.toString()));
+                    return;
+                }
+            } catch (SdkException _) {
+                // moto is busy. Ask again.
             }
+            Thread.sleep(EVERY);
         }
     }
 

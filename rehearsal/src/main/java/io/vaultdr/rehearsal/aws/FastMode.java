@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.vaultdr.model.Slots;
-import io.vaultdr.runtime.Json;
 import io.vaultdr.runtime.Settings;
 import io.vaultdr.runtime.VaultSettings;
 
@@ -42,29 +41,31 @@ final class FastMode {
     }
 
     /** Changes the resolved properties of a resource. */
-    ObjectNode apply(String name, String type, ObjectNode properties) {
+    void apply(String name, String type, ObjectNode properties) {
         if (slot.equals(Slots.DEFAULT_LENGTH)) {
-            return properties;
+            return;
         }
         switch (type) {
             case "AWS::CloudWatch::Alarm" -> {
                 long period = properties.path("Period").asLong();
                 if (period == Slots.DEFAULT_LENGTH.toSeconds()) {
                     properties.put("Period", slot.toMillis() / 1000.0);
-                    changed(name + ": period " + period + " s → " + seconds(slot));
+                    changes.add(name + ": period " + period + " s → " + seconds(slot));
                 }
             }
             case "AWS::Events::Rule" -> {
                 if (properties.has("ScheduleExpression")
                         && Schedule.of(properties.path("ScheduleExpression").asText()).isEveryMinute()) {
-                    changed(name + ": every minute → every " + seconds(slot.multipliedBy(6)));
+                    changes.add(name + ": every minute → every " + seconds(slot.multipliedBy(6)));
                 }
             }
-            case "AWS::StepFunctions::StateMachine" ->
-                properties.put("DefinitionString", machine(name, properties.path("DefinitionString").asText()));
+            case "AWS::StepFunctions::StateMachine" -> {
+                JsonNode machine = Trees.parse(properties.path("DefinitionString").asText());
+                states(name, machine);
+                properties.put("DefinitionString", machine.toString());
+            }
             default -> {}
         }
-        return properties;
     }
 
     /** Changes the settings in a layer, in the copy that belongs to the assembly. */
@@ -74,22 +75,16 @@ final class FastMode {
         }
         try (Stream<Path> files = Files.walk(layer)) {
             for (Path file : files.filter(it -> it.endsWith(Settings.file(VaultSettings.class))).toList()) {
-                ObjectNode settings = (ObjectNode) parse(Files.readString(file));
+                ObjectNode settings = (ObjectNode) Trees.parse(Files.readString(file));
                 // Several stacks may share a layer.
                 if (!settings.path("slot").asText().equals(slot.toString())) {
-                    changed(name + ": the vault's slot " + settings.path("slot").asText() + " → " + slot);
+                    changes.add(name + ": the vault's slot " + settings.path("slot").asText() + " → " + slot);
                     Files.writeString(file, settings.put("slot", slot.toString()).toString());
                 }
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private String machine(String name, String definition) {
-        JsonNode machine = parse(definition);
-        states(name, machine);
-        return machine.toString();
     }
 
     private void states(String name, JsonNode machine) {
@@ -102,24 +97,12 @@ final class FastMode {
                 // Step Functions waits for whole seconds.
                 long shorter = Math.max(1, Math.round(seconds * pace()));
                 wait.put("Seconds", shorter);
-                changed(name + ": " + state.getKey() + " " + seconds + " s → " + shorter + " s");
+                changes.add(name + ": " + state.getKey() + " " + seconds + " s → " + shorter + " s");
             }
         }
     }
 
-    private void changed(String change) {
-        changes.add(change);
-    }
-
     private static String seconds(Duration duration) {
         return duration.toMillis() / 1000.0 + " s";
-    }
-
-    private static JsonNode parse(String json) {
-        try {
-            return Json.MAPPER.readTree(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException("expected JSON: " + json, e);
-        }
     }
 }

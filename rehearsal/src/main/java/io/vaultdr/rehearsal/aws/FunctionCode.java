@@ -13,7 +13,6 @@ import io.vaultdr.testing.Moto;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
 import java.nio.channels.FileChannel;
@@ -70,25 +69,16 @@ final class FunctionCode {
 
     private final Path directory;
 
-    /** Starts the JVM that makes an archive; empty where none is made. */
-    private final Optional<ProcessStarter> training;
+    /** Starts the JVM that makes an archive. */
+    private final ProcessStarter training;
 
     /** The JVM's arguments for each zip. */
     private final Map<Path, List<String>> arguments = new ConcurrentHashMap<>();
 
-    private FunctionCode(Path directory, Optional<ProcessStarter> training) {
+    /** Keeps code and its archive in {@code directory}. */
+    FunctionCode(Path directory, ProcessStarter training) {
         this.directory = directory;
         this.training = training;
-    }
-
-    /** Unpacks code into {@code scratch}, without an archive. */
-    static FunctionCode in(Path scratch) {
-        return new FunctionCode(scratch, Optional.empty());
-    }
-
-    /** Keeps code in {@code directory} with an archive of its classes. */
-    static FunctionCode keptIn(Path directory, ProcessStarter training) {
-        return new FunctionCode(directory, Optional.of(training));
     }
 
     /**
@@ -133,10 +123,10 @@ final class FunctionCode {
                 Files.setLastModifiedTime(code, FileTime.from(Instant.now()));
                 List<String> classPath = List.of("-cp", classPath(code));
                 Path archive = code.resolve("classes.aot");
-                if (!Files.exists(archive) && training.isPresent() && trained.isPresent()) {
-                    train(archive, classPath, training.get(), trained.get(), templates);
+                if (!Files.exists(archive) && trained.isPresent()) {
+                    train(archive, classPath, trained.get(), templates);
                 }
-                return training.isPresent() && Files.exists(archive)
+                return Files.exists(archive)
                         ? Stream.concat(Stream.of("-XX:AOTCache=" + archive, "-Xlog:aot*=off"), classPath.stream())
                                 .toList()
                         : classPath;
@@ -185,8 +175,8 @@ final class FunctionCode {
      * Loads the classes in a JVM that archives them when it ends. Where that fails, functions run without an archive
      * and start more slowly; {@code training.log} says why.
      */
-    private static void train(Path archive, List<String> classPath, ProcessStarter training, FunctionSpec trained,
-            Consumer<SdkClients> templates) throws IOException, InterruptedException {
+    private void train(Path archive, List<String> classPath, FunctionSpec trained, Consumer<SdkClients> templates)
+            throws IOException, InterruptedException {
         Path code = archive.resolveSibling("");
         Path scratch = Files.createTempDirectory(code, "training-");
         Path half = scratch.resolve("half.aot");
@@ -249,7 +239,7 @@ final class FunctionCode {
 
     /** Packs the companions, with the file by which the SDK finds the interceptor. */
     private static void packCompanions(Path jar) throws IOException {
-        try (OutputStream file = Files.newOutputStream(jar); JarOutputStream out = new JarOutputStream(file)) {
+        try (var out = new JarOutputStream(Files.newOutputStream(jar))) {
             for (Class<?> type : COMPANIONS) {
                 out.putNextEntry(new JarEntry(type.getName().replace('.', '/') + ".class"));
                 out.write(bytes(type));

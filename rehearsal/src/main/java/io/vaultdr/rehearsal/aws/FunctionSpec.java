@@ -15,7 +15,7 @@ import java.util.OptionalInt;
  * @param aliases alias to version
  * @param reserved how many may run at once
  * @param retries how often a failed asynchronous invocation is repeated
- * @param onFailure the topic that an asynchronous invocation goes to which failed for good
+ * @param onFailure the queue for asynchronous invocations that failed for good
  */
 public record FunctionSpec(String name, String region, String arn, Path code, String handler, int memoryMegabytes,
         Duration timeout, Map<String, String> environment, String version, Map<String, String> aliases,

@@ -63,9 +63,15 @@ final class Gateway implements AutoCloseable {
     static final String ANY = "*";
 
     /** An answer that isn't streamed. */
-    record Message(int status, Map<String, String> headers, String body) {}
+    record Message(int status, Map<String, String> headers, String body) {
+        Message with(String header, String value) {
+            Map<String, String> more = new HashMap<>(headers);
+            more.put(header, value);
+            return new Message(status, more, body);
+        }
+    }
 
-    /** Answers calls in moto's place. */
+    /** Answers calls in moto's place, or throws {@link Refused}. */
     @FunctionalInterface
     interface Service {
         Message answer(Call call, String body);
@@ -78,7 +84,7 @@ final class Gateway implements AutoCloseable {
             return true;
         }
 
-        /** Whether the caller's region can't reach the one that it calls. */
+        /** Whether the region that is called is lost, or can't be reached from the caller's region. */
         default boolean isCutOff(Call call) {
             return false;
         }
@@ -103,7 +109,6 @@ final class Gateway implements AutoCloseable {
             .connectTimeout(Duration.ofSeconds(5))
             .executor(threads)
             .build();
-    private final Set<String> lost = ConcurrentHashMap.newKeySet();
     private final Set<String> refusing = ConcurrentHashMap.newKeySet();
     private final Map<String, String> bucketRegions = new ConcurrentHashMap<>();
     private final Map<String, Service> services = new ConcurrentHashMap<>();
@@ -145,19 +150,6 @@ final class Gateway implements AutoCloseable {
     /** Lets {@code by} answer an operation of a service, or {@link #ANY}. */
     void answer(String service, String operation, Service by) {
         services.put(service + ":" + operation, by);
-    }
-
-    /** From now on calls that are signed for the region get no answer. */
-    void lose(String region) {
-        lost.add(region);
-    }
-
-    void restore(String region) {
-        lost.remove(region);
-    }
-
-    boolean isLost(String region) {
-        return lost.contains(region);
     }
 
     /** From now on the service answers functions with 503. */
@@ -215,7 +207,10 @@ final class Gateway implements AutoCloseable {
             return;
         }
         if (signed && bucketRegion.isPresent() && !bucketRegion.get().equals(call.region())) {
-            send(exchange, redirect(call, bucketRegion.get()));
+            send(exchange,
+                    failure(call, 301, "PermanentRedirect",
+                            "The bucket you are attempting to access is in " + bucketRegion.get())
+                            .with("x-amz-bucket-region", bucketRegion.get()));
             return;
         }
         Service own = services.getOrDefault(service + ":" + call.operation(), services.get(service + ":" + ANY));
@@ -223,7 +218,12 @@ final class Gateway implements AutoCloseable {
             forward(exchange, call, streamed, body);
             return;
         }
-        Message answer = own.answer(call, body);
+        Message answer;
+        try {
+            answer = own.answer(call, body);
+        } catch (Refused e) {
+            answer = e.answer(call);
+        }
         if (!hangs(call)) {
             send(exchange, answer);
         }
@@ -231,7 +231,7 @@ final class Gateway implements AutoCloseable {
 
     /** Keeps a call to a lost region waiting until the rehearsal ends; whether it did. */
     private boolean hangs(Call call) throws InterruptedException {
-        if (isLost(call.region()) || account.isCutOff(call)) {
+        if (account.isCutOff(call)) {
             closing.await();
             return true;
         }
@@ -342,7 +342,7 @@ final class Gateway implements AutoCloseable {
         }
     }
 
-    private static void send(HttpExchange exchange, Message message) throws IOException {
+    static void send(HttpExchange exchange, Message message) throws IOException {
         exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
         message.headers.forEach((name, value) -> {
             if (!NOT_PASSED_ON.contains(name.toLowerCase(Locale.ROOT))) {
@@ -429,14 +429,6 @@ final class Gateway implements AutoCloseable {
                 + " is not authorized to perform: " + need.action() + " on resource: " + need.resource());
     }
 
-    private static Message redirect(Call call, String region) {
-        Message message = failure(call, 301, "PermanentRedirect",
-                "The bucket you are attempting to access is in " + region);
-        Map<String, String> headers = new HashMap<>(message.headers);
-        headers.put("x-amz-bucket-region", region);
-        return new Message(301, headers, message.body);
-    }
-
     private static boolean isJson(String service) {
         return !Set.of("s3", "route53", "autoscaling", "sns", "monitoring", "sts").contains(service);
     }
@@ -445,9 +437,7 @@ final class Gateway implements AutoCloseable {
     static Message failure(Call call, int status, String code, String text) {
         if (isJson(call.service())) {
             Message message = json(Json.MAPPER.createObjectNode().put("__type", code).put("message", text));
-            Map<String, String> headers = new HashMap<>(message.headers);
-            headers.put("x-amzn-ErrorType", code);
-            return new Message(status, headers, message.body);
+            return new Message(status, message.headers, message.body).with("x-amzn-ErrorType", code);
         }
         String error = "<Code>" + code + "</Code><Message>" + escape(text) + "</Message>";
         return xml(status,

@@ -13,7 +13,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -32,7 +31,7 @@ import java.util.stream.Stream;
  * registered after the launch hook, and drained before the termination hook begins. An instance that leaves doesn't
  * count any more, so its replacement is launched beside it.
  */
-final class Groups {
+public final class Groups {
     /**
      * From a launch to the boot script: 29 s from RunInstances to an open port in C. Percival's "EC2 boot time
      * benchmarking" (2021).
@@ -40,7 +39,7 @@ final class Groups {
     static final Duration BOOT = Duration.ofSeconds(30);
 
     /** From the end of a machine until its group knows: EC2's status checks run every minute. */
-    static final Duration UNWELL = Duration.ofSeconds(60);
+    static final Duration STATUS_CHECK = Duration.ofSeconds(60);
 
     private static final List<String> PROCESSES = List.of("Launch", "Terminate", "ReplaceUnhealthy", "AZRebalance");
 
@@ -49,7 +48,6 @@ final class Groups {
         /** A hook holds an instance. */
         void held(Instance instance, Hook hook, String token);
 
-        /** An instance changed its state. */
         void changed(Instance instance, String state);
 
         /** An instance takes clients from now on, or no longer does. */
@@ -86,27 +84,13 @@ final class Groups {
      *
      * @param since when it was launched, or began to leave
      */
-    record Shown(Instance instance, State state, boolean healthy, Instant since) {}
+    record InstanceView(Instance instance, State state, boolean healthy, Instant since) {}
 
     /** A group as a description shows it. */
-    record View(GroupSpec spec, int desired, List<Shown> instances, Set<String> suspended) {}
+    record View(GroupSpec spec, int desired, List<InstanceView> instances, Set<String> suspended) {}
 
     /** An instance refresh as a description shows it. */
     record RefreshView(String id, String status, String reason) {}
-
-    /** Auto Scaling refuses a request. */
-    static final class Refused extends RuntimeException {
-        private final String code;
-
-        Refused(String code, String message) {
-            super(message);
-            this.code = code;
-        }
-
-        String code() {
-            return code;
-        }
-    }
 
     private final Machines machines;
     private final LoopbackNetwork network;
@@ -145,9 +129,16 @@ final class Groups {
         return Optional.ofNullable(groups.get(region + "/" + name))
                 .map(group -> new View(group.spec, group.desired,
                         group.members.stream()
-                                .map(it -> new Shown(it.instance, it.state, !it.unhealthy, it.activity))
+                                .map(it -> new InstanceView(it.instance, it.state, !it.unhealthy, it.activity))
                                 .toList(),
                         Set.copyOf(group.suspended)));
+    }
+
+    /** The instances of a group with their states, in the order of their launches. */
+    public Map<Instance, String> instances(String region, String name) {
+        Map<Instance, String> states = new LinkedHashMap<>();
+        view(region, name).ifPresent(view -> view.instances.forEach(it -> states.put(it.instance, it.state.word)));
+        return states;
     }
 
     /** The instances of all groups whose machines run. */
@@ -163,8 +154,8 @@ final class Groups {
     synchronized void capacity(String region, String name, int desired) {
         Group group = group(region, name);
         if (desired < group.spec.min() || desired > group.spec.max()) {
-            throw new Refused("ValidationError", "New SetDesiredCapacity value " + desired + " is not between min "
-                    + group.spec.min() + " and max " + group.spec.max());
+            throw Refused.invalid("New SetDesiredCapacity value " + desired + " is not between min " + group.spec.min()
+                    + " and max " + group.spec.max());
         }
         group.desired = desired;
     }
@@ -172,7 +163,7 @@ final class Groups {
     /** Suspends or resumes processes; all of them where none is named. */
     synchronized void suspend(String region, String name, List<String> processes, boolean stop) {
         if (!PROCESSES.containsAll(processes)) {
-            throw new Refused("ValidationError", processes + ": expected some of " + PROCESSES);
+            throw Refused.invalid(processes + ": expected some of " + PROCESSES);
         }
         List<String> named = processes.isEmpty() ? PROCESSES : processes;
         Set<String> suspended = group(region, name).suspended;
@@ -191,28 +182,25 @@ final class Groups {
 
     /** Lets a hook's time begin again. */
     synchronized void heartbeat(String region, String name, String hook, String instance) {
-        Member member = group(region, name).waiting(hook, instance);
-        member.deadline = clock.instant().plus(member.hook().heartbeat());
+        Group group = group(region, name);
+        Member member = group.waiting(hook, instance);
+        member.deadline = clock.instant().plus(group.holding(member).orElseThrow().heartbeat());
     }
 
     /** Ends an instance on request, whatever is suspended. */
     synchronized void terminate(String region, String instance, boolean decrement) {
-        for (Group group : groups.values()) {
-            for (Member member : List.copyOf(group.members)) {
-                if (member.instance.id().equals(instance) && member.instance.region().equals(region)) {
-                    group.desired -= decrement ? 1 : 0;
-                    if (member.state.counts()) {
-                        group.leave(member, clock.instant());
-                    }
-                    return;
-                }
-            }
+        Member member = members().filter(it -> it.instance.id().equals(instance) && it.instance.region().equals(region))
+                .findFirst()
+                .orElseThrow(() -> Refused.invalid("Instance Id not found - No instance " + instance));
+        Group group = group(region, member.instance.group());
+        group.desired -= decrement ? 1 : 0;
+        if (member.state.counts()) {
+            group.leave(member, clock.instant());
         }
-        throw new Refused("ValidationError", "Instance Id not found - No instance " + instance);
     }
 
-    /** Takes a zone or a region away: its machines are off, and none is launched there. */
-    synchronized void lose(String place) {
+    /** Takes a zone or a region away: its machines are off, and none is launched there until it is restored. */
+    public synchronized void lose(String place) {
         lost.add(place);
         members().map(it -> it.instance)
                 .filter(it -> it.zone().equals(place) || it.region().equals(place))
@@ -227,7 +215,7 @@ final class Groups {
     }
 
     /** Sets what the group launches from now on, as a new value of the launch template's parameter does. */
-    synchronized void image(String region, String name, String image) {
+    public synchronized void image(String region, String name, String image) {
         group(region, name).image = image;
     }
 
@@ -235,14 +223,13 @@ final class Groups {
     synchronized String refresh(String region, String name) {
         Group group = group(region, name);
         if (group.refresh != null && group.refresh.runs()) {
-            throw new Refused("InstanceRefreshInProgress", "a refresh of " + name + " runs");
+            throw new Refused(400, "InstanceRefreshInProgress", "a refresh of " + name + " runs");
         }
         group.refresh = new Refresh(group);
         listener.refreshed(region, name, group.refresh.id, "Started");
         return group.refresh.id;
     }
 
-    /** The newest instance refresh of the group. */
     synchronized Optional<RefreshView> newestRefresh(String region, String name) {
         return Optional.ofNullable(group(region, name).refresh).map(it -> new RefreshView(it.id, it.status, it.reason));
     }
@@ -250,7 +237,7 @@ final class Groups {
     private Group group(String region, String name) {
         Group group = groups.get(region + "/" + name);
         if (group == null) {
-            throw new Refused("ValidationError", "AutoScalingGroup name not found - no group " + name);
+            throw Refused.invalid("AutoScalingGroup name not found - no group " + name);
         }
         return group;
     }
@@ -262,8 +249,6 @@ final class Groups {
     /** An instance on its way. */
     private static final class Member {
         private final Instance instance;
-        private final @Nullable Hook launch;
-        private final @Nullable Hook end;
         private final Instant boots;
         private State state = State.PENDING_WAIT;
         private Instant since;
@@ -274,20 +259,13 @@ final class Groups {
         private Instant deadline = Instant.MAX;
         private boolean booted;
         private boolean unhealthy;
-        private @Nullable Instant unwell;
+        private @Nullable Instant deadSince;
 
-        private Member(Instance instance, @Nullable Hook launch, @Nullable Hook end, Instant now, Instant boots) {
+        private Member(Instance instance, Instant now, Instant boots) {
             this.instance = instance;
-            this.launch = launch;
-            this.end = end;
             this.boots = boots;
             this.since = now;
             this.activity = now;
-        }
-
-        /** The hook that holds it. */
-        private Hook hook() {
-            return Objects.requireNonNull(state == State.PENDING_WAIT ? launch : end, "no hook holds it");
         }
     }
 
@@ -353,13 +331,17 @@ final class Groups {
             String id = "i-0%016x".formatted(ThreadLocalRandom.current().nextLong());
             Instance instance = new Instance(id, spec.region(), emptiest, spec.name(), network.next(spec.region()),
                     spec.tags(), image);
-            Member member = new Member(instance, hook(true), hook(false), now, now.plus(times(spec.boot())));
+            Member member = new Member(instance, now, now.plus(times(spec.boot())));
             members.add(member);
-            hold(member, State.PENDING_WAIT, member.launch, now);
+            hold(member, State.PENDING_WAIT, now);
         }
 
-        private @Nullable Hook hook(boolean launching) {
-            return spec.hooks().stream().filter(it -> it.launching() == launching).findFirst().orElse(null);
+        /** The hook that holds an instance in its present state. */
+        private Optional<Hook> holding(Member member) {
+            return spec.hooks()
+                    .stream()
+                    .filter(it -> member.state == (it.launching() ? State.PENDING_WAIT : State.TERMINATING_WAIT))
+                    .findFirst();
         }
 
         private void enter(Member member, State state, Instant now) {
@@ -369,24 +351,21 @@ final class Groups {
         }
 
         /** Lets a hook hold an instance. Without a hook the instance goes on at once. */
-        private void hold(Member member, State state, @Nullable Hook hook, Instant now) {
-            if (hook == null) {
-                member.state = state;
-                resolved(member, true, now);
-                return;
-            }
-            enter(member, state, now);
-            member.deadline = now.plus(hook.heartbeat());
-            listener.held(member.instance, hook, UUID.randomUUID().toString());
+        private void hold(Member member, State state, Instant now) {
+            member.state = state;
+            holding(member).ifPresentOrElse(hook -> {
+                enter(member, state, now);
+                member.deadline = now.plus(hook.heartbeat());
+                listener.held(member.instance, hook, UUID.randomUUID().toString());
+            }, () -> resolved(member, true, now));
         }
 
         private Member waiting(String hook, String instance) {
             return members.stream()
                     .filter(it -> it.instance.id().equals(instance))
-                    .filter(it -> it.state == State.PENDING_WAIT || it.state == State.TERMINATING_WAIT)
-                    .filter(it -> it.hook().name().equals(hook))
+                    .filter(it -> holding(it).map(Hook::name).equals(Optional.of(hook)))
                     .findFirst()
-                    .orElseThrow(() -> new Refused("ValidationError",
+                    .orElseThrow(() -> Refused.invalid(
                             "No active Lifecycle Action found with instance ID " + instance + " and hook " + hook));
         }
 
@@ -414,7 +393,7 @@ final class Groups {
             if (took) {
                 listener.target(member.instance, spec.targetGroups(), false);
             } else {
-                hold(member, State.TERMINATING_WAIT, member.end, now);
+                hold(member, State.TERMINATING_WAIT, now);
             }
         }
 
@@ -426,13 +405,13 @@ final class Groups {
             switch (member.state) {
                 case PENDING_WAIT, TERMINATING_WAIT -> {
                     if (!now.isBefore(member.deadline)) {
-                        resolved(member, member.hook().continues(), now);
+                        resolved(member, holding(member).orElseThrow().continues(), now);
                     }
                 }
                 case IN_SERVICE -> checkHealth(member, now);
                 case TERMINATING -> {
                     if (!now.isBefore(member.since.plus(times(spec.draining())))) {
-                        hold(member, State.TERMINATING_WAIT, member.end, now);
+                        hold(member, State.TERMINATING_WAIT, now);
                     }
                 }
                 case TERMINATED -> {}
@@ -443,10 +422,10 @@ final class Groups {
             if (!member.booted || machines.runs(member.instance.id())) {
                 return;
             }
-            if (member.unwell == null) {
-                member.unwell = now;
+            if (member.deadSince == null) {
+                member.deadSince = now;
             }
-            member.unhealthy |= !now.isBefore(member.unwell.plus(times(UNWELL)));
+            member.unhealthy |= !now.isBefore(member.deadSince.plus(times(STATUS_CHECK)));
             if (member.unhealthy && !suspended.contains("ReplaceUnhealthy") && !suspended.contains("Terminate")
                     && (!spec.launchesFirst() || replaced())) {
                 leave(member, now);
@@ -454,7 +433,6 @@ final class Groups {
         }
     }
 
-    /** An instance refresh. */
     private final class Refresh {
         private final String id = UUID.randomUUID().toString();
         private final Group group;

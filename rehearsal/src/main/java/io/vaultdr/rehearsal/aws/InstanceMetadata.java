@@ -3,13 +3,13 @@ package io.vaultdr.rehearsal.aws;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
+import io.vaultdr.rehearsal.aws.Gateway.Message;
 import io.vaultdr.runtime.Json;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -51,7 +51,6 @@ public final class InstanceMetadata implements AutoCloseable {
         server.start();
     }
 
-    /** Where it answers. */
     public URI endpoint() {
         return URI.create("http://" + instance.address().getHostAddress() + ":" + PORT);
     }
@@ -62,12 +61,12 @@ public final class InstanceMetadata implements AutoCloseable {
             if (path.equals("api/token") && exchange.getRequestMethod().equals("PUT")) {
                 String ttl = "X-aws-ec2-metadata-token-ttl-seconds";
                 exchange.getResponseHeaders().set(ttl, exchange.getRequestHeaders().getFirst(ttl));
-                send(exchange, 200, token);
+                Gateway.send(exchange, new Message(200, Map.of(), token));
             } else if (!token.equals(exchange.getRequestHeaders().getFirst("X-aws-ec2-metadata-token"))) {
-                send(exchange, 401, "");
+                Gateway.send(exchange, new Message(401, Map.of(), ""));
             } else {
                 Optional<String> value = value(path.replaceFirst("^meta-data/", ""));
-                send(exchange, value.isPresent() ? 200 : 404, value.orElse(""));
+                Gateway.send(exchange, new Message(value.isPresent() ? 200 : 404, Map.of(), value.orElse("")));
             }
         }
     }
@@ -103,14 +102,6 @@ public final class InstanceMetadata implements AutoCloseable {
     /** The access key id by which the gateway knows an instance's calls. */
     public static String caller(Instance instance) {
         return instance.group() + "@" + instance.region() + "#" + instance.id();
-    }
-
-    private static void send(HttpExchange exchange, int status, String text) throws IOException {
-        byte[] body = text.getBytes(StandardCharsets.UTF_8);
-        exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
-        if (body.length > 0) {
-            exchange.getResponseBody().write(body);
-        }
     }
 
     @Override

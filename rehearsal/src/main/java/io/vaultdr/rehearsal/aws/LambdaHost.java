@@ -1,8 +1,10 @@
 package io.vaultdr.rehearsal.aws;
 
+import static io.vaultdr.rehearsal.aws.Background.untilInterrupted;
+
 import com.amazonaws.services.lambda.runtime.api.client.AWSLambda;
 
-import io.vaultdr.rehearsal.aws.Sandbox.Answer;
+import io.vaultdr.rehearsal.aws.SimulatedAws.Result;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,11 +15,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Runs functions as Lambda does: each in JVMs of its own under the runtime interface client, one invocation at a time
@@ -35,37 +36,18 @@ import java.util.function.Function;
  * and only the first compiler, as in Lambda's Java runtime.
  */
 final class LambdaHost implements AutoCloseable {
-    /** Lambda's API refuses an invocation. */
-    static final class Refused extends RuntimeException {
-        private final int status;
-        private final String code;
-
-        Refused(int status, String code, String message) {
-            super(message);
-            this.status = status;
-            this.code = code;
-        }
-
-        int status() {
-            return status;
-        }
-
-        String code() {
-            return code;
-        }
-    }
-
     /**
      * What the host needs.
      *
      * @param hostsFile the hosts file of a region
      * @param output hears each line that a function writes
      * @param failed hears of each asynchronous invocation that failed for good
+     * @param lost whether a region is lost; no function starts there
      * @param pace how much shorter than on AWS the pauses between attempts are, 1 or less
      */
     record Setup(Path scratch, FunctionCode code, URI gateway, Function<String, Path> hostsFile,
             ProcessStarter processes, BiConsumer<FunctionSpec, String> output, Consumer<AwsEvent> events,
-            Consumer<FunctionSpec> failed, double pace) {}
+            Consumer<FunctionSpec> failed, Predicate<String> lost, double pace) {}
 
     /** Names the unpacked library. Otherwise each JVM unpacks it to the same file, and crashes the others. */
     private static final String NATIVE_CLIENT = "com.amazonaws.services.lambda.runtime.api.client.runtimeapi.NativeClient.JNI";
@@ -76,7 +58,6 @@ final class LambdaHost implements AutoCloseable {
     private final Map<String, ConcurrentLinkedDeque<Sandbox>> idle = new ConcurrentHashMap<>();
     private final Map<String, Sandbox> running = new ConcurrentHashMap<>();
     private final Map<String, AtomicInteger> concurrent = new ConcurrentHashMap<>();
-    private final Set<String> lost = ConcurrentHashMap.newKeySet();
     private final AtomicInteger number = new AtomicInteger();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Semaphore starts = new Semaphore(Math.max(2, Runtime.getRuntime().availableProcessors()), true);
@@ -98,7 +79,7 @@ final class LambdaHost implements AutoCloseable {
      *
      * @throws Refused as Lambda's API refuses: region lost, no such version or alias, throttled
      */
-    Answer invoke(FunctionSpec function, String qualifier, String payload) throws InterruptedException {
+    Result invoke(FunctionSpec function, String qualifier, String payload) throws InterruptedException {
         if (function.resolve(qualifier).isEmpty()) {
             throw new Refused(404, "ResourceNotFoundException",
                     "Function not found: " + function.arn() + ":" + qualifier);
@@ -114,19 +95,17 @@ final class LambdaHost implements AutoCloseable {
         }
     }
 
-    private Answer run(FunctionSpec function, String qualifier, String payload) throws InterruptedException {
-        Taken taken = take(function);
-        Sandbox sandbox = taken.sandbox();
-        if (lost.contains(function.region()) || closed) {
+    private Result run(FunctionSpec function, String qualifier, String payload) throws InterruptedException {
+        Sandbox sandbox = take(function);
+        if (setup.lost.test(function.region()) || closed) {
             sandbox.close();
             throw new Refused(503, "ServiceUnavailable", function.region() + " is lost");
         }
-        setup.events
-                .accept(new AwsEvent.FunctionStarted(Instant.now(), function.region(), function.name(), taken.cold()));
+        setup.events.accept(new AwsEvent.FunctionStarted(Instant.now(), function.region(), function.name()));
         String arn = function.arn() + (qualifier.isEmpty() ? "" : ":" + qualifier);
-        Answer answer = sandbox.invoke(UUID.randomUUID().toString(), arn, payload);
-        Optional<Duration> cold = taken.cold() ? sandbox.coldStart() : Optional.empty();
-        if (sandbox.isAlive() && !lost.contains(function.region())) {
+        Optional<Duration> cold = sandbox.coldStart();
+        Result answer = sandbox.invoke(UUID.randomUUID().toString(), arn, payload);
+        if (sandbox.isAlive() && !setup.lost.test(function.region())) {
             idle.computeIfAbsent(function.arn(), key -> new ConcurrentLinkedDeque<>()).push(sandbox);
         } else {
             sandbox.close();
@@ -138,19 +117,13 @@ final class LambdaHost implements AutoCloseable {
 
     /** Invokes as events do: returns at once, and repeats a failure. */
     void invokeLater(FunctionSpec function, String qualifier, String payload) {
-        threads.execute(() -> {
-            try {
-                attempts(function, qualifier, payload);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
+        threads.execute(untilInterrupted(() -> attempts(function, qualifier, payload)));
     }
 
     private void attempts(FunctionSpec function, String qualifier, String payload) throws InterruptedException {
         for (int attempt = 0; !closed;) {
             try {
-                Answer answer = invoke(function, qualifier, payload);
+                Result answer = invoke(function, qualifier, payload);
                 if (answer.error().isEmpty()) {
                     return;
                 }
@@ -161,7 +134,7 @@ final class LambdaHost implements AutoCloseable {
                 pause(RETRY_AFTER.get(attempt));
                 attempt++;
             } catch (Refused e) {
-                if (e.status() != 429) {
+                if (e.status != 429) {
                     return;
                 }
                 // Lambda keeps a throttled event in its queue and doesn't count an attempt.
@@ -186,27 +159,25 @@ final class LambdaHost implements AutoCloseable {
         return Optional.empty();
     }
 
-    private record Taken(Sandbox sandbox, boolean cold) {}
-
     /**
      * Takes a JVM for one invocation. Starts take turns, because a dozen JVMs that start at once on two cores are all
      * late. A JVM that became free in the meantime is taken instead: otherwise events that come faster than JVMs start
      * would make all starts slower.
      */
-    private Taken take(FunctionSpec function) throws InterruptedException {
+    private Sandbox take(FunctionSpec function) throws InterruptedException {
         Optional<Sandbox> warm = warm(function);
         if (warm.isPresent()) {
-            return new Taken(warm.get(), false);
+            return warm.get();
         }
         starts.acquire();
         try {
             Optional<Sandbox> free = warm(function);
             if (free.isPresent()) {
-                return new Taken(free.get(), false);
+                return free.get();
             }
             Sandbox sandbox = start(function);
             sandbox.awaitStart();
-            return new Taken(sandbox, true);
+            return sandbox;
         } finally {
             starts.release();
         }
@@ -253,11 +224,6 @@ final class LambdaHost implements AutoCloseable {
         return command;
     }
 
-    /** Unpacks the functions' code, so that their first start doesn't wait for that. */
-    void prepare(Collection<FunctionSpec> functions, Consumer<SdkClients> templates) {
-        setup.code.prepare(functions, templates);
-    }
-
     /** Unpacks the runtime interface client's native part for this machine. */
     private static Path nativeClient(Path file) throws IOException {
         boolean arm = System.getProperty("os.arch").equals("aarch64");
@@ -277,15 +243,9 @@ final class LambdaHost implements AutoCloseable {
         return kill(function.caller() + "#");
     }
 
-    /** Kills all functions of a region. None starts there any more. */
-    void lose(String region) {
-        lost.add(region);
+    /** Kills all functions of a region. */
+    void killAll(String region) {
         kill("@" + region + "#");
-    }
-
-    /** Lets functions start in a region again. */
-    void restore(String region) {
-        lost.remove(region);
     }
 
     /** Kills the JVMs whose access key id holds {@code part}. */

@@ -1,11 +1,11 @@
 package io.vaultdr.rehearsal.aws;
 
+import static io.vaultdr.rehearsal.aws.Background.untilInterrupted;
+
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -73,8 +73,7 @@ final class LoadBalancer implements AutoCloseable {
         private final Instance instance;
         private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
         private volatile boolean healthy;
-        private volatile boolean registered = true;
-        private int run;
+        private int answersInARow;
         private boolean first = true;
 
         private Target(Instance instance) {
@@ -86,7 +85,7 @@ final class LoadBalancer implements AutoCloseable {
     private final InetAddress address;
     private final Predicate<Instance> alive;
     private final Consumer<AwsEvent> events;
-    private final ServerSocket listener;
+    private final Relay listener;
     private final Map<String, Target> targets = new ConcurrentHashMap<>();
     private final HttpClient http;
     private final RegionNetwork regions;
@@ -123,46 +122,38 @@ final class LoadBalancer implements AutoCloseable {
     void register(Instance instance) {
         Target target = new Target(instance);
         targets.put(instance.id(), target);
-        Thread.ofVirtual().name("check-" + instance.id()).start(() -> watch(target));
+        Thread.ofVirtual().name("check-" + instance.id()).start(untilInterrupted(() -> watch(target)));
     }
 
     /** Takes a target out. Its connections go on. */
     void deregister(Instance instance) {
-        Target target = targets.remove(instance.id());
-        if (target != null) {
-            target.registered = false;
-        }
+        targets.remove(instance.id());
     }
 
-    /** The healthy targets. */
     List<String> healthy() {
         return targets.values().stream().filter(it -> it.healthy).map(it -> it.instance.id()).sorted().toList();
     }
 
-    private void watch(Target target) {
-        try {
-            while (!listener.isClosed() && target.registered) {
-                judge(target, spec.check.matches(status(target)));
-                Thread.sleep(spec.check.interval);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private void watch(Target target) throws InterruptedException {
+        while (!listener.isClosed() && targets.containsValue(target)) {
+            judge(target, spec.check.matches(status(target)));
+            Thread.sleep(spec.check.interval);
         }
     }
 
     /** The first answer of a target decides alone, as in Elastic Load Balancing. */
     private void judge(Target target, boolean good) {
         if (good == target.healthy && !target.first) {
-            target.run = 0;
+            target.answersInARow = 0;
             return;
         }
-        target.run++;
-        if (target.run < (target.first ? 1 : good ? spec.check.healthy : spec.check.unhealthy)) {
+        target.answersInARow++;
+        if (target.answersInARow < (target.first ? 1 : good ? spec.check.healthy : spec.check.unhealthy)) {
             return;
         }
         boolean changed = target.healthy != good;
         target.first = false;
-        target.run = 0;
+        target.answersInARow = 0;
         target.healthy = good;
         if (changed) {
             events.accept(new AwsEvent.TargetChanged(Instant.now(), spec.name, target.instance.id(), good));
@@ -254,11 +245,6 @@ final class LoadBalancer implements AutoCloseable {
     @Override
     public void close() {
         http.shutdownNow();
-        try {
-            listener.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        targets.values().forEach(target -> target.connections.forEach(Relay::reset));
+        listener.close();
     }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Gives each machine and load balancer a loopback address of its own, from a /16 network of 127.0.0.0/8. An open socket
  * marks the network as taken, so that two rehearsals on this machine never share one.
  */
-final class LoopbackNetwork {
+public final class LoopbackNetwork {
     /** The networks below are for {@code Links} and for people. */
     private static final int FIRST = 128;
 
@@ -56,7 +56,7 @@ final class LoopbackNetwork {
     }
 
     /** The first three numbers of the addresses in a region. */
-    synchronized String prefix(String region) {
+    public synchronized String prefix(String region) {
         machines.putIfAbsent(region, 0);
         return "127." + network + "." + (List.copyOf(machines.keySet()).indexOf(region) + 1);
     }
@@ -73,7 +73,7 @@ final class LoopbackNetwork {
     }
 
     /** The address that the load balancer of this number gets, from 1 on. */
-    InetAddress balancer(int number) {
+    public InetAddress balancer(int number) {
         return address(network, number + 1);
     }
 

@@ -1,10 +1,6 @@
 package io.vaultdr.rehearsal.aws;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-
 import io.vaultdr.rehearsal.aws.Call.Need;
-import io.vaultdr.runtime.Json;
 import io.vaultdr.testing.Moto;
 
 import java.net.URI;
@@ -32,17 +28,17 @@ final class MachinePermissions {
         }
         String resource = switch (call.service() + ":" + action(call)) {
             // A machine's own parameter lies below the one that its tag names on AWS.
-            case "ssm:GetParameter" ->
-                arn(call, "ssm", "parameter" + json(body).path("Name").asText().replaceFirst("/i-[0-9a-f]+$", ""));
+            case "ssm:GetParameter" -> arn(call, "ssm",
+                    "parameter" + Trees.parse(body).path("Name").asText().replaceFirst("/i-[0-9a-f]+$", ""));
             case "secretsmanager:GetSecretValue" ->
-                arn(call, "secretsmanager", "secret:" + json(body).path("SecretId").asText() + "-AbCdEf");
+                arn(call, "secretsmanager", "secret:" + Trees.parse(body).path("SecretId").asText() + "-AbCdEf");
             case "sns:Publish" -> Gateway.query(body).getOrDefault("TopicArn", "");
             case "s3:GetObject" -> "arn:aws:s3:::" + uri.getPath().substring(1);
             case "ec2:DescribeInstances" -> "*";
-            case "kms:DescribeKey", "kms:Encrypt" -> json(body).path("KeyId").asText();
+            case "kms:DescribeKey", "kms:Encrypt" -> Trees.parse(body).path("KeyId").asText();
             case "kms:Decrypt" -> arn(call, "kms",
-                    "key/" + new String(Base64.getDecoder().decode(json(body).path("CiphertextBlob").asText()), 0,
-                            KEY_ID, StandardCharsets.US_ASCII).replace("\0", ""));
+                    "key/" + new String(Base64.getDecoder().decode(Trees.parse(body).path("CiphertextBlob").asText()),
+                            0, KEY_ID, StandardCharsets.US_ASCII).replace("\0", ""));
             default -> call.toString();
         };
         return List.of(new Need(call.service() + ":" + action(call), resource, Map.of()));
@@ -54,13 +50,5 @@ final class MachinePermissions {
 
     private static String arn(Call call, String service, String resource) {
         return "arn:aws:" + service + ":" + call.region() + ":" + Moto.ACCOUNT + ":" + resource;
-    }
-
-    private static JsonNode json(String body) {
-        try {
-            return Json.MAPPER.readTree(body);
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("expected JSON in a machine's call", e);
-        }
     }
 }

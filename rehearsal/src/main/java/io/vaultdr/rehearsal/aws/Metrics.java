@@ -21,7 +21,6 @@ final class Metrics {
     /** A metric of a region. */
     record Id(String region, String namespace, String name, Map<String, String> dimensions) {}
 
-    /** A value at a time. */
     record Datapoint(Id id, Instant at, double value) {}
 
     /** The namespaces that have metrics here: those of functions, executions and queues, and the project's own. */
@@ -29,7 +28,6 @@ final class Metrics {
 
     private final Map<Id, Queue<Datapoint>> series = new ConcurrentHashMap<>();
 
-    /** Keeps a datapoint. */
     void add(Datapoint point) {
         series.computeIfAbsent(point.id, _ -> new ConcurrentLinkedQueue<>()).add(point);
     }

@@ -1,7 +1,10 @@
 package io.vaultdr.rehearsal.aws;
 
+import static io.vaultdr.rehearsal.aws.Trees.texts;
+
 import com.fasterxml.jackson.databind.JsonNode;
 
+import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,36 +12,29 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The part of IAM that our policies use: Allow and Deny, actions and resources with wildcards, and the conditions
  * below. A policy with anything else is refused when it is read, so that no permission is granted by mistake.
  */
-final class Policy {
-    private record Condition(String operator, boolean all, boolean ifExists, String key, List<String> values) {}
+record Policy(List<Policy.Statement> statements) {
+    private record Condition(String operator, boolean all, String key, List<String> values) {}
 
     private record Statement(boolean allow, boolean everyone, List<String> actions, List<String> resources,
             List<Condition> conditions) {}
 
-    private static final Set<String> OPERATORS = Set.of("StringEquals", "StringNotEquals", "StringLike", "ArnLike",
-            "ArnEquals", "Bool", "Null", "NumericLessThan", "IpAddress");
+    private static final Set<String> OPERATORS = Set.of("StringEquals", "StringLike", "ArnLike", "ArnEquals", "Bool",
+            "Null", "NumericLessThan", "IpAddress");
     private static final Set<String> ELEMENTS = Set.of("Sid", "Effect", "Action", "Resource", "Condition", "Principal");
-
-    private final List<Statement> statements;
-
-    private Policy(List<Statement> statements) {
-        this.statements = statements;
-    }
 
     /** Reads resolved policy documents; an error begins with {@code where}. */
     static Policy of(List<JsonNode> documents, String where) {
-        List<Statement> statements = new ArrayList<>();
-        for (JsonNode document : documents) {
-            for (JsonNode statement : several(document.path("Statement"))) {
-                statements.add(statement(statement, where));
-            }
-        }
-        return new Policy(List.copyOf(statements));
+        return new Policy(documents.stream()
+                .map(document -> document.path("Statement"))
+                .flatMap(all -> all.isObject() ? Stream.of(all) : all.valueStream())
+                .map(statement -> statement(statement, where))
+                .toList());
     }
 
     private static Statement statement(JsonNode json, String where) {
@@ -63,12 +59,10 @@ final class Policy {
     private static Condition condition(String operator, String key, List<String> values, String where) {
         boolean all = operator.startsWith("ForAllValues:");
         String plain = operator.replaceFirst("^For(All|Any)Values?:", "");
-        boolean ifExists = plain.endsWith("IfExists");
-        plain = plain.replaceFirst("IfExists$", "");
         if (!OPERATORS.contains(plain)) {
             throw new IllegalArgumentException(where + ": condition operator " + operator + " isn't simulated");
         }
-        return new Condition(plain, all, ifExists, key, values);
+        return new Condition(plain, all, key, values);
     }
 
     /** Whether an identity with this policy may do it: an Allow matches and no Deny does. */
@@ -112,10 +106,7 @@ final class Policy {
         if (condition.operator.equals("Null")) {
             return condition.values.contains(Boolean.toString(actual.isEmpty()));
         }
-        if (actual.isEmpty()) {
-            // As in IAM, a negated operator, IfExists and ForAllValues are true for an absent key.
-            return condition.ifExists || condition.all || condition.operator.equals("StringNotEquals");
-        }
+        // As in IAM, ForAllValues is true for an absent key.
         return condition.all
                 ? actual.stream().allMatch(value -> matches(condition, value))
                 : actual.stream().anyMatch(value -> matches(condition, value));
@@ -123,7 +114,6 @@ final class Policy {
 
     private static boolean matches(Condition condition, String value) {
         return switch (condition.operator) {
-            case "StringNotEquals" -> !condition.values.contains(value);
             case "StringLike", "ArnLike", "ArnEquals" -> condition.values.stream().anyMatch(v -> like(v, value));
             case "Bool" -> condition.values.stream().anyMatch(v -> v.equalsIgnoreCase(value));
             case "NumericLessThan" ->
@@ -147,33 +137,12 @@ final class Policy {
         byte[] net = InetAddress.ofLiteral(parts[0]).getAddress();
         byte[] host = InetAddress.ofLiteral(address).getAddress();
         int bits = parts.length > 1 ? Integer.parseInt(parts[1]) : net.length * 8;
-        if (net.length != host.length) {
-            return false;
-        }
-        for (int bit = 0; bit < bits; bit++) {
-            int mask = 0x80 >> (bit % 8);
-            if ((net[bit / 8] & mask) != (host[bit / 8] & mask)) {
-                return false;
-            }
-        }
-        return true;
+        int hostBits = net.length * 8 - bits;
+        return net.length == host.length
+                && new BigInteger(1, net).shiftRight(hostBits).equals(new BigInteger(1, host).shiftRight(hostBits));
     }
 
     private static String lower(String text) {
         return text.toLowerCase(Locale.ROOT);
-    }
-
-    private static List<JsonNode> several(JsonNode node) {
-        List<JsonNode> list = new ArrayList<>();
-        if (node.isArray()) {
-            node.forEach(list::add);
-        } else if (!node.isMissingNode()) {
-            list.add(node);
-        }
-        return list;
-    }
-
-    private static List<String> texts(JsonNode node) {
-        return several(node).stream().map(JsonNode::asText).toList();
     }
 }

@@ -1,14 +1,17 @@
 package io.vaultdr.rehearsal.aws;
 
 import java.io.IOException;
+import java.util.List;
 
 /** Starts a process that ends with this JVM at the latest, however that ends. */
 @FunctionalInterface
 public interface ProcessStarter {
-    /**
-     * Starts {@code builder}'s process.
-     *
-     * @throws IOException as {@link ProcessBuilder#start}
-     */
     Process start(ProcessBuilder builder) throws IOException;
+
+    /** Kills {@code process} and what it has started, such as a function's server. */
+    static void kill(Process process) {
+        List<ProcessHandle> started = process.descendants().toList();
+        process.destroyForcibly();
+        started.forEach(ProcessHandle::destroyForcibly);
+    }
 }

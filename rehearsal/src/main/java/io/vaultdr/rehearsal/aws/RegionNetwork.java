@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,12 +25,12 @@ import java.util.stream.Stream;
  * neither fail nor make progress.
  *
  * <p>
- * Servers can't be told which address to connect from. So the region of a connection is that of the process that owns
- * its socket, as Linux shows it in {@code /proc}. The rehearsal's own clients are wherever their server is.
+ * Servers have no setting for the address that they connect from. So the region of a connection is that of the process
+ * that owns its socket, as Linux shows it in {@code /proc}. The rehearsal's own clients are wherever their server is.
  */
 public final class RegionNetwork implements AutoCloseable {
     private final Set<String> cut = new HashSet<>();
-    private final Map<InetSocketAddress, ServerSocket> listeners = new ConcurrentHashMap<>();
+    private final Map<InetSocketAddress, Relay> listeners = new ConcurrentHashMap<>();
 
     /** Reading files would hold up the virtual threads that carry connections. */
     private final ExecutorService lookups = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
@@ -83,14 +82,8 @@ public final class RegionNetwork implements AutoCloseable {
         String from = direct
                 ? CompletableFuture.supplyAsync(() -> regionOf(client).orElse(region), lookups).join()
                 : region;
-        try {
-            if (passes(from, region)) {
-                Relay.carry(client, to, from.equals(region) ? Duration.ZERO : delays.orElseThrow().apply(from, region),
-                        (_, _) -> passes(from, region));
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Relay.carry(client, to, from.equals(region) ? Duration.ZERO : delays.orElseThrow().apply(from, region),
+                (_, _) -> passes(from, region));
     }
 
     private synchronized boolean passes(String from, String to) throws InterruptedException {
@@ -150,12 +143,6 @@ public final class RegionNetwork implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         notifyAll();
-        for (ServerSocket listener : listeners.values()) {
-            try {
-                listener.close();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
+        listeners.values().forEach(Relay::close);
     }
 }

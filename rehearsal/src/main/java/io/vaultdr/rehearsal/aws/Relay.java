@@ -1,5 +1,7 @@
 package io.vaultdr.rehearsal.aws;
 
+import static io.vaultdr.rehearsal.aws.Background.untilInterrupted;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -9,45 +11,74 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** Passes TCP connections on, byte for byte, for the links and load balancers of a rehearsal. */
-public final class Relay {
+public final class Relay implements AutoCloseable {
     private static final int CHUNK = 16 * 1024;
     private static final int CONNECT_MILLIS = 2_000;
 
-    private Relay() {}
+    private final ServerSocket listener;
+    private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
+
+    private Relay(ServerSocket listener) {
+        this.listener = listener;
+    }
 
     /** Decides about bytes that came from a socket. */
     @FunctionalInterface
     public interface Gate {
-        /** May wait; false ends the connection. {@code count} is 0 when the sender has ended. */
+        /** May wait; false ends the connection. {@code count} is 0 at its start and its end. */
         boolean passes(Socket from, int count) throws InterruptedException;
     }
 
-    /** Listens, and hands each connection to {@code taker} on a thread of its own until the listener is closed. */
-    public static ServerSocket listen(InetAddress address, int port, Consumer<Socket> taker) {
+    /** Listens, and hands each connection to {@code taker} on a thread of its own until the relay is closed. */
+    public static Relay listen(InetAddress address, int port, Consumer<Socket> taker) {
         try {
             var listener = new ServerSocket();
             listener.setReuseAddress(true);
             listener.bind(new InetSocketAddress(address, port), 256);
-            Thread.ofVirtual().name("relay-" + address.getHostAddress() + ":" + port).start(() -> {
-                while (true) {
-                    try {
-                        Socket client = listener.accept();
-                        Thread.ofVirtual().start(() -> taker.accept(client));
-                    } catch (IOException e) {
-                        return; // closed
-                    }
-                }
-            });
-            return listener;
+            var relay = new Relay(listener);
+            Thread.ofVirtual().name("relay-" + address.getHostAddress() + ":" + port).start(() -> relay.accept(taker));
+            return relay;
         } catch (IOException e) {
             throw new UncheckedIOException("can't listen on " + address.getHostAddress() + ":" + port
                     + " (a rehearsal needs the whole of 127.0.0.0/8 on the loopback interface, as Linux has it)", e);
         }
+    }
+
+    private void accept(Consumer<Socket> taker) {
+        try {
+            while (true) {
+                Socket client = listener.accept();
+                clients.add(client);
+                Thread.ofVirtual().start(() -> {
+                    taker.accept(client);
+                    clients.remove(client);
+                });
+            }
+        } catch (IOException e) {
+            return; // closed
+        }
+    }
+
+    public boolean isClosed() {
+        return listener.isClosed();
+    }
+
+    /** Stops listening, and resets all connections. */
+    @Override
+    public void close() {
+        try {
+            listener.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        clients.forEach(Relay::reset);
     }
 
     /**
@@ -56,6 +87,9 @@ public final class Relay {
      */
     public static void carry(Socket client, InetSocketAddress to, Duration delay, Gate gate) {
         try (client; var server = new Socket()) {
+            if (!gate.passes(client, 0)) {
+                return;
+            }
             // By this address the next relay knows that the connection has been delayed already.
             server.bind(new InetSocketAddress(to.getAddress(), 0));
             Thread.sleep(delay.multipliedBy(2));
@@ -79,7 +113,7 @@ public final class Relay {
     private static void pump(Socket from, Socket to, Duration delay, Gate gate) {
         // Reading goes on while earlier bytes wait, so that delays don't add up.
         BlockingQueue<Chunk> line = new ArrayBlockingQueue<>(delay.isZero() ? 1 : 256);
-        Thread reader = Thread.ofVirtual().start(() -> read(from, line));
+        Thread reader = Thread.ofVirtual().start(untilInterrupted(() -> read(from, line)));
         try {
             for (Chunk chunk = line.take(); gate.passes(from, chunk.bytes.length); chunk = line.take()) {
                 Thread.sleep(delay.minusNanos(System.nanoTime() - chunk.sentNanos));
@@ -103,22 +137,18 @@ public final class Relay {
         }
     }
 
-    private static void read(Socket from, BlockingQueue<Chunk> line) {
+    private static void read(Socket from, BlockingQueue<Chunk> line) throws InterruptedException {
         byte[] buffer = new byte[CHUNK];
+        boolean gone = false;
         try {
-            boolean gone = false;
-            try {
-                InputStream in = from.getInputStream();
-                for (int read = in.read(buffer); read > 0; read = in.read(buffer)) {
-                    line.put(new Chunk(Arrays.copyOf(buffer, read), System.nanoTime(), false));
-                }
-            } catch (IOException e) {
-                gone = true;
+            InputStream in = from.getInputStream();
+            for (int read = in.read(buffer); read > 0; read = in.read(buffer)) {
+                line.put(new Chunk(Arrays.copyOf(buffer, read), System.nanoTime(), false));
             }
-            line.put(new Chunk(new byte[0], System.nanoTime(), gone));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        } catch (IOException e) {
+            gone = true;
         }
+        line.put(new Chunk(new byte[0], System.nanoTime(), gone));
     }
 
     /** Closes a connection with a reset. */

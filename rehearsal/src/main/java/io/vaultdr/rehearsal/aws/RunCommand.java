@@ -1,6 +1,8 @@
 package io.vaultdr.rehearsal.aws;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import static io.vaultdr.rehearsal.aws.Trees.text;
+import static io.vaultdr.rehearsal.aws.Trees.texts;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -21,14 +23,9 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.StreamSupport;
 
 /** Systems Manager's Run Command: runs the commands of the templates' documents on {@link Machines}. */
 final class RunCommand {
-    private static final Pattern PARAMETER = Pattern.compile("\\{\\{\\s*(\\w+)\\s*}}");
-
     private final Groups groups;
     private final Machines machines;
     private final Map<String, JsonNode> documents;
@@ -47,15 +44,15 @@ final class RunCommand {
 
     /** Answers these services' calls at {@code gateway}. */
     void join(Gateway gateway) {
-        gateway.answer("ssm", "SendCommand", (call, body) -> send(call, json(body)));
+        gateway.answer("ssm", "SendCommand", (call, body) -> send(call, Trees.parse(body)));
         gateway.answer("ssm", "ListCommandInvocations", (_, body) -> {
             ObjectNode answer = Json.MAPPER.createObjectNode();
-            answer.putArray("CommandInvocations").addAll(invocations(json(body)));
+            answer.putArray("CommandInvocations").addAll(invocations(Trees.parse(body)));
             return Gateway.json(answer);
         });
         gateway.answer("ssm", "GetCommandInvocation",
-                (call, body) -> invocations(json(body)).stream()
-                        .filter(it -> it.path("InstanceId").equals(json(body).path("InstanceId")))
+                (call, body) -> invocations(Trees.parse(body)).stream()
+                        .filter(it -> it.path("InstanceId").equals(Trees.parse(body).path("InstanceId")))
                         .findFirst()
                         .map(Gateway::json)
                         .orElseGet(() -> Gateway.failure(call, 400, "InvocationDoesNotExist", "no such invocation")));
@@ -65,17 +62,15 @@ final class RunCommand {
         String document = request.path("DocumentName").asText();
         JsonNode content = documents.get(call.region() + "/" + document);
         if (content == null) {
-            return Gateway.failure(call, 400, "InvalidDocument", "no document " + document + " in " + call.region());
+            throw new Refused(400, "InvalidDocument", "no document " + document + " in " + call.region());
         }
-        Set<String> instances = new TreeSet<>();
-        request.path("InstanceIds").forEach(id -> instances.add(id.asText()));
+        Set<String> instances = new TreeSet<>(texts(request.path("InstanceIds")));
         for (JsonNode target : request.path("Targets")) {
             String key = target.path("Key").asText();
             if (!key.startsWith("tag:")) {
-                return Gateway.failure(call, 400, "InvalidTarget", "expected tag:…, got " + key);
+                throw new Refused(400, "InvalidTarget", "expected tag:…, got " + key);
             }
-            Set<String> values = new HashSet<>();
-            target.path("Values").forEach(value -> values.add(value.asText()));
+            Set<String> values = new HashSet<>(texts(target.path("Values")));
             groups.running()
                     .stream()
                     .filter(it -> it.region().equals(call.region()) && values.contains(it.tags().get(key.substring(4))))
@@ -87,7 +82,7 @@ final class RunCommand {
         commands.put(id, runs);
         for (String instance : instances) {
             Thread.ofVirtual().start(() -> {
-                CommandResult result = run(instance, content, request);
+                CommandResult result = run(instance, content);
                 runs.put(instance, Optional.of(result));
                 events.accept(new AwsEvent.CommandRun(Instant.now(), document, instance, result.exitCode()));
             });
@@ -101,32 +96,16 @@ final class RunCommand {
         return Gateway.json(answer);
     }
 
-    private CommandResult run(String instance, JsonNode content, JsonNode request) {
-        CommandResult result = new CommandResult(0, "", "");
-        for (JsonNode step : content.path("mainSteps")) {
-            if (!step.path("action").asText().equals("aws:runShellScript")) {
-                return new CommandResult(1, "", step.path("action") + " isn't simulated");
-            }
-            JsonNode inputs = step.path("inputs");
-            List<String> lines = StreamSupport.stream(inputs.path("runCommand").spliterator(), false)
-                    .map(line -> fill(line.asText(), content, request))
-                    .toList();
-            result = machines.run(instance, lines, Duration.ofSeconds(inputs.path("timeoutSeconds").asLong(3600)));
-            if (result.exitCode() != 0) {
-                return result;
-            }
+    /** Our documents have one step and no parameters. */
+    private CommandResult run(String instance, JsonNode content) {
+        JsonNode steps = content.path("mainSteps");
+        if (steps.size() != 1 || content.has("parameters")
+                || !text(steps.path(0), "action").equals("aws:runShellScript")) {
+            return new CommandResult(1, "", "only one step aws:runShellScript without parameters is simulated");
         }
-        return result;
-    }
-
-    private static String fill(String line, JsonNode content, JsonNode request) {
-        return PARAMETER.matcher(line).replaceAll(match -> {
-            JsonNode given = request.path("Parameters").path(match.group(1));
-            JsonNode value = given.isMissingNode()
-                    ? content.path("parameters").path(match.group(1)).path("default")
-                    : given;
-            return Matcher.quoteReplacement(value.isArray() ? value.path(0).asText() : value.asText());
-        });
+        JsonNode inputs = steps.path(0).path("inputs");
+        return machines.run(instance, texts(inputs.path("runCommand")),
+                Duration.ofSeconds(inputs.path("timeoutSeconds").asLong(3600)));
     }
 
     private List<ObjectNode> invocations(JsonNode request) {
@@ -145,13 +124,5 @@ final class RunCommand {
                     .put("StandardErrorContent", result.stderr()));
         });
         return all;
-    }
-
-    private static JsonNode json(String body) {
-        try {
-            return Json.MAPPER.readTree(body);
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("expected the JSON of Systems Manager", e);
-        }
     }
 }

@@ -3,6 +3,7 @@ package io.vaultdr.rehearsal.aws;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
+import io.vaultdr.rehearsal.aws.SimulatedAws.Result;
 import io.vaultdr.runtime.Json;
 import io.vaultdr.testing.Moto;
 
@@ -20,8 +21,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -38,11 +39,8 @@ import java.util.function.Consumer;
  * an API server of its own, because the open poll of a killed JVM would swallow the next event.
  */
 final class Sandbox implements AutoCloseable {
-    /** How an invocation ended; {@code error} is the error's type. */
-    record Answer(String payload, Optional<String> error) {}
-
     private record Work(String id, String arn, String payload, CompletableFuture<Void> taken,
-            CompletableFuture<Answer> answer) {}
+            CompletableFuture<Result> answer) {}
 
     private static final String API = "/2018-06-01/runtime/";
 
@@ -58,8 +56,9 @@ final class Sandbox implements AutoCloseable {
     private final long startedAt = System.nanoTime();
     private final CompletableFuture<Void> exit;
     private volatile @Nullable Work current;
-    private volatile @Nullable Answer failedStart;
+    private volatile @Nullable Result failedStart;
     private volatile boolean killed;
+    private volatile boolean used;
 
     Sandbox(FunctionSpec function, ProcessBuilder builder, Path log, ProcessStarter processes, Consumer<String> lines) {
         this.function = function;
@@ -82,9 +81,9 @@ final class Sandbox implements AutoCloseable {
         return !killed && process.isAlive();
     }
 
-    /** From the start of the process to its first call for work; empty while it starts. */
+    /** From the start of the process to its first call for work; empty while it starts, and once it is used. */
     Optional<Duration> coldStart() {
-        return ready.isDone() && !ready.isCompletedExceptionally() ? Optional.of(ready.join()) : Optional.empty();
+        return ready.isDone() && !used ? Optional.of(ready.join()) : Optional.empty();
     }
 
     /** Waits until it calls for work or has ended, a minute at most. */
@@ -101,8 +100,9 @@ final class Sandbox implements AutoCloseable {
      * Runs one invocation. The time-out begins when the function has the event. Don't use the JVM again after a
      * time-out or a crash.
      */
-    Answer invoke(String id, String arn, String payload) throws InterruptedException {
+    Result invoke(String id, String arn, String payload) throws InterruptedException {
         Work work = new Work(id, arn, payload, new CompletableFuture<>(), new CompletableFuture<>());
+        used = true;
         current = work;
         queue.add(work);
         if (exit.isDone()) {
@@ -126,24 +126,19 @@ final class Sandbox implements AutoCloseable {
     /** Ends the JVM as kill -9 does. */
     void kill() {
         killed = true;
-        List<ProcessHandle> started = process.descendants().toList();
-        process.destroyForcibly();
-        // A function may have started a server.
-        started.forEach(ProcessHandle::destroyForcibly);
+        ProcessStarter.kill(process);
     }
 
     private void ended() {
         Work work = current;
-        Answer start = failedStart;
-        if (work != null && start != null) {
-            work.answer.complete(start);
-        } else if (work != null) {
-            work.answer.complete(failed("Runtime.ExitError", "RequestId: " + work.id + " Error: Runtime exited"));
+        if (work != null) {
+            work.answer.complete(Objects.requireNonNullElse(failedStart,
+                    failed("Runtime.ExitError", "RequestId: " + work.id + " Error: Runtime exited")));
         }
     }
 
-    private static Answer failed(String type, String message) {
-        return new Answer(Json.MAPPER.createObjectNode().put("errorType", type).put("errorMessage", message).toString(),
+    private static Result failed(String type, String message) {
+        return new Result(Json.MAPPER.createObjectNode().put("errorType", type).put("errorMessage", message).toString(),
                 Optional.of(type));
     }
 
@@ -157,14 +152,14 @@ final class Sandbox implements AutoCloseable {
             }
             Work work = current;
             if (path.equals("init/error")) {
-                Answer answer = new Answer(body, Optional.of(errorType(body)));
+                Result answer = new Result(body, Optional.of(errorType(body)));
                 failedStart = answer;
                 if (work != null) {
                     work.answer.complete(answer);
                 }
             } else if (work != null && path.startsWith("invocation/" + work.id + "/")) {
                 work.answer.complete(
-                        new Answer(body, path.endsWith("/error") ? Optional.of(errorType(body)) : Optional.empty()));
+                        new Result(body, path.endsWith("/error") ? Optional.of(errorType(body)) : Optional.empty()));
             }
             exchange.sendResponseHeaders(202, -1);
         } catch (IOException e) {

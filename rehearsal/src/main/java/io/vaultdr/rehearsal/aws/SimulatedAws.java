@@ -1,27 +1,19 @@
 package io.vaultdr.rehearsal.aws;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import static io.vaultdr.rehearsal.aws.Background.untilInterrupted;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.vaultdr.model.Slots;
 import io.vaultdr.rehearsal.aws.Call.Need;
 import io.vaultdr.rehearsal.aws.EventRules.ObjectEvent;
 import io.vaultdr.rehearsal.aws.Gateway.Message;
-import io.vaultdr.rehearsal.aws.Sandbox.Answer;
 import io.vaultdr.rehearsal.aws.TemplateApplier.Applied;
-import io.vaultdr.runtime.Json;
 import io.vaultdr.testing.Moto;
 
 import org.jspecify.annotations.Nullable;
 
-import software.amazon.awssdk.services.kms.KmsClient;
-import software.amazon.awssdk.services.kms.model.KeyMetadata;
-import software.amazon.awssdk.services.route53.Route53Client;
-import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
-import software.amazon.awssdk.services.sfn.SfnClient;
-import software.amazon.awssdk.services.sns.SnsClient;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,7 +27,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,7 +38,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -73,7 +63,7 @@ public final class SimulatedAws implements AutoCloseable {
     public record Result(String payload, Optional<String> error) {}
 
     /** What is there once the templates are applied. */
-    private record Deployed(Applied all, Groups groups, EventRules rules, Map<String, LoadBalancer> loadBalancers) {}
+    private record Deployed(Applied all, Groups groups, Map<String, LoadBalancer> loadBalancers) {}
 
     /** An address of Route 53's published ranges of health checkers. */
     private static final String CHECKER = "54.183.255.130";
@@ -85,33 +75,30 @@ public final class SimulatedAws implements AutoCloseable {
     private final Moto.Server moto;
     private final SdkClients aws;
     private final Metrics metrics = new Metrics();
+    private final FunctionCode code;
     private final LambdaHost host;
     private final FastMode fastMode;
     private final Executions executions;
     private final LoopbackNetwork network = LoopbackNetwork.take();
     private final RegionNetwork regions = new RegionNetwork();
-    private final Map<String, S3Client> checkers = new ConcurrentHashMap<>();
+    private final Set<String> lost = ConcurrentHashMap.newKeySet();
     private final Set<String> denied = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private volatile @Nullable Deployed deployed;
     private volatile int alarmCopies = 1;
     private volatile boolean closed;
 
-    private SimulatedAws(Setup setup) {
+    /** Starts moto and the gateway. Nothing is in them yet. */
+    public SimulatedAws(Setup setup) {
         this.setup = setup;
         fastMode = new FastMode(setup.slot);
         moto = Moto.server(setup.scratch, gateway.port());
         gateway.moto(moto.endpoint());
         aws = new SdkClients(moto.endpoint(), "rehearsal");
         executions = new Executions(aws, metrics, setup.events, threads);
-        host = new LambdaHost(new LambdaHost.Setup(setup.scratch,
-                FunctionCode.keptIn(setup.root.resolve(".vault-dr/functions"), setup.processes), gateway.endpoint(),
-                this::hostsFile, this::startFunction, this::logged, this::happened, this::failed, fastMode.pace()));
-    }
-
-    /** Starts moto and the gateway. Nothing is in them yet. */
-    public static SimulatedAws start(Setup setup) {
-        return new SimulatedAws(setup);
+        code = new FunctionCode(setup.root.resolve(".vault-dr/functions"), setup.processes);
+        host = new LambdaHost(new LambdaHost.Setup(setup.scratch, code, gateway.endpoint(), this::hostsFile,
+                this::startFunction, this::logged, this::happened, this::failed, this::isLost, fastMode.pace()));
     }
 
     /**
@@ -135,36 +122,20 @@ public final class SimulatedAws implements AutoCloseable {
 
     /** Makes a public hosted zone, which users bring; returns its id. */
     public String createHostedZone(String name) {
-        try (Route53Client client = aws.at(Route53Client.builder(), "aws-global").build()) {
-            // The configuration expects an id as AWS gives it, which begins with Z. moto's do so only sometimes.
-            for (int attempt = 0; attempt < 1000; attempt++) {
-                String reference = name + "-" + attempt;
-                String id = client.createHostedZone(z -> z.name(name).callerReference(reference))
-                        .hostedZone()
-                        .id()
-                        .replaceFirst("^/hostedzone/", "");
-                if (id.startsWith("Z")) {
-                    return id;
-                }
-                client.deleteHostedZone(z -> z.id(id));
+        // The configuration expects an id as AWS gives it, which begins with Z. moto's do so only sometimes.
+        for (int attempt = 0; attempt < 1000; attempt++) {
+            String reference = name + "-" + attempt;
+            String id = aws.route53()
+                    .createHostedZone(z -> z.name(name).callerReference(reference))
+                    .hostedZone()
+                    .id()
+                    .replaceFirst("^/hostedzone/", "");
+            if (id.startsWith("Z")) {
+                return id;
             }
-            throw new IllegalStateException("moto made a thousand zones, and no id begins with Z");
+            aws.route53().deleteHostedZone(z -> z.id(id));
         }
-    }
-
-    /** Makes a multi-Region key with replicas, which users bring; its ARN in each region. */
-    public Map<String, String> createSealKey(String region, String... replicas) {
-        try (KmsClient kms = aws.at(KmsClient.builder(), region).build()) {
-            KeyMetadata key = kms.createKey(it -> it.multiRegion(true)).keyMetadata();
-            Map<String, String> arns = new HashMap<>(Map.of(region, key.arn()));
-            for (String replica : replicas) {
-                arns.put(replica,
-                        kms.replicateKey(it -> it.keyId(key.keyId()).replicaRegion(replica))
-                                .replicaKeyMetadata()
-                                .arn());
-            }
-            return arns;
-        }
+        throw new IllegalStateException("moto made a thousand zones, and no id begins with Z");
     }
 
     /**
@@ -178,15 +149,15 @@ public final class SimulatedAws implements AutoCloseable {
         all.bucketRegions().forEach(gateway::bucket);
         Groups groups = new Groups(machines, network, Clock.systemUTC(), fastMode.pace(), new GroupListener());
         new RunCommand(groups, machines, all.documents(), this::happened).join(gateway);
-        gateway.answer("autoscaling", Gateway.ANY, new AutoScaling(groups, this::happened)::answer);
-        gateway.answer("ec2", Gateway.ANY, new Ec2(groups)::answer);
-        host.prepare(all.functions().values(), training -> applyWithoutRecords(training, assembly, parameters));
+        gateway.answer("autoscaling", Gateway.ANY, new AutoScaling(groups, this::happened));
+        gateway.answer("ec2", Gateway.ANY, new Ec2(groups));
+        code.prepare(all.functions().values(), training -> applyWithoutRecords(training, assembly, parameters));
         Map<String, LoadBalancer> loadBalancers = new HashMap<>();
         for (LoadBalancer.Spec spec : all.loadBalancers()) {
             loadBalancers.put(spec.targetGroup(), new LoadBalancer(spec, network.nextBalancer(),
                     instance -> machines.runs(instance.id()), this::happened, regions));
         }
-        deployed = new Deployed(all, groups, new EventRules(all.rules()), loadBalancers);
+        deployed = new Deployed(all, groups, loadBalancers);
     }
 
     /** Applies the templates to the AWS of a class training, which has no hosted zone. */
@@ -196,11 +167,6 @@ public final class SimulatedAws implements AutoCloseable {
             template.resources().values().removeIf(it -> it.path("Type").asText().equals("AWS::Route53::RecordSet"));
         }
         new TemplateApplier(training, new FastMode(setup.slot), templates, parameters).apply();
-    }
-
-    /** The addresses that the first load balancers get, for their certificates. */
-    public List<InetAddress> balancerAddresses(int count) {
-        return IntStream.rangeClosed(1, count).mapToObj(network::balancer).toList();
     }
 
     /**
@@ -220,16 +186,12 @@ public final class SimulatedAws implements AutoCloseable {
     public void startGroups() {
         Deployed all = deployed();
         all.all.groups().forEach(all.groups::add);
-        threads.execute(() -> {
-            try {
-                while (!closed) {
-                    all.groups.tick();
-                    Thread.sleep(GROUPS_TICK);
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+        threads.execute(untilInterrupted(() -> {
+            while (!closed) {
+                all.groups.tick();
+                Thread.sleep(GROUPS_TICK);
             }
-        });
+        }));
     }
 
     /** Passes on what happens in groups: to EventBridge, the load balancers and the listener. */
@@ -276,58 +238,33 @@ public final class SimulatedAws implements AutoCloseable {
         return names;
     }
 
-    /** The instances of a group with their states, in the order of their launches. */
-    public Map<Instance, String> instances(String region, String group) {
-        Map<Instance, String> instances = new LinkedHashMap<>();
-        deployed().groups.view(region, group)
-                .ifPresent(view -> view.instances().forEach(it -> instances.put(it.instance(), it.state().toString())));
-        return instances;
-    }
-
-    /** Takes a zone away: its machines are off, and none starts there. */
-    public void loseZone(String zone) {
-        deployed().groups.lose(zone);
-    }
-
-    /** Sets the image that a group launches from now on. */
-    public void image(String region, String group, String image) {
-        deployed().groups.image(region, group, image);
-    }
-
     /** From now on schedules fire and alarms are evaluated. */
     public void startClock() {
         Applied all = deployed().all;
         Slots slots = new Slots(setup.slot);
         Instant begin = Instant.now();
         Alarms alarms = new Alarms(metrics, all.alarms(), begin);
-        threads.execute(() -> {
-            try {
-                for (long slot = slots.at(begin) + 1; !closed; slot++) {
-                    Instant time = slots.start(slot);
-                    Thread.sleep(Math.max(0, Duration.between(Instant.now(), time).toMillis()));
-                    fire(time, slot, all.timers());
-                    alarms.evaluate(time).forEach(this::changed);
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+        threads.execute(untilInterrupted(() -> {
+            for (long slot = slots.at(begin) + 1; !closed; slot++) {
+                Instant time = slots.start(slot);
+                Thread.sleep(Math.max(0, Duration.between(Instant.now(), time).toMillis()));
+                fire(time, slot, all.timers());
+                alarms.evaluate(time).forEach(this::changed);
             }
-        });
+        }));
     }
 
     private void fire(Instant time, long slot, List<TemplateApplier.Timer> timers) {
         boolean minute = time.equals(time.truncatedTo(ChronoUnit.MINUTES));
         for (TemplateApplier.Timer timer : timers) {
             boolean due = timer.schedule().isEveryMinute() ? slot % 6 == 0 : minute && timer.schedule().firesAt(time);
-            if (!due || gateway.isLost(timer.region())) {
+            if (!due || isLost(timer.region())) {
                 continue;
             }
             for (TemplateApplier.Target target : timer.targets()) {
-                String event = target.input().orElseGet(() -> {
-                    ObjectNode scheduled = EventRules.event(timer.region(), "Scheduled Event", "aws.events",
-                            timer.arn(), time.truncatedTo(ChronoUnit.SECONDS));
-                    scheduled.putObject("detail");
-                    return scheduled.toString();
-                });
+                String event = target.input()
+                        .orElseGet(() -> EventRules.ofSchedule(timer.region(), timer.arn(),
+                                time.truncatedTo(ChronoUnit.SECONDS)));
                 if (target.arn().contains(":states:")) {
                     threads.execute(() -> startExecution(timer.region(), target.arn(), event));
                 } else {
@@ -338,17 +275,14 @@ public final class SimulatedAws implements AutoCloseable {
     }
 
     private void startExecution(String region, String machine, String input) {
-        try (SfnClient client = aws.at(SfnClient.builder(), region).build()) {
-            executions.watch(region,
-                    client.startExecution(
-                            e -> e.stateMachineArn(machine).name(UUID.randomUUID().toString()).input(input))
-                            .executionArn());
-        }
+        var started = aws.states(region)
+                .startExecution(e -> e.stateMachineArn(machine).name(UUID.randomUUID().toString()).input(input));
+        executions.watch(region, started.executionArn());
     }
 
     private void changed(Alarms.Change change) {
         Alarms.Alarm alarm = change.alarm();
-        if (gateway.isLost(alarm.region())) {
+        if (isLost(alarm.region())) {
             return;
         }
         happened(new AwsEvent.AlarmChanged(Instant.now(), alarm.name(), change.from().name(), change.to().name()));
@@ -358,9 +292,7 @@ public final class SimulatedAws implements AutoCloseable {
         for (String topic : alarm.actions().getOrDefault(change.to(), List.of())) {
             threads.execute(() -> {
                 String subject = change.to() + ": \"" + alarm.name() + "\" in " + alarm.region();
-                try (SnsClient client = aws.at(SnsClient.builder(), alarm.region()).build()) {
-                    client.publish(p -> p.topicArn(topic).subject(subject).message(change.forTopic()));
-                }
+                aws.sns(alarm.region()).publish(p -> p.topicArn(topic).subject(subject).message(change.forTopic()));
                 happened(new AwsEvent.Paged(Instant.now(), subject, change.forTopic()));
             });
         }
@@ -368,8 +300,8 @@ public final class SimulatedAws implements AutoCloseable {
 
     /** Hands an event to the targets of the rules that match it. */
     private void emit(String region, String event) {
-        if (!gateway.isLost(region)) {
-            for (EventRules.Rule rule : deployed().rules.matching(region, event)) {
+        for (EventRules.Rule rule : deployed().all.rules()) {
+            if (rule.region().equals(region) && !isLost(region) && rule.matches(event)) {
                 rule.to().forEach(target -> deliver(target.arn(), target.input().orElse(event), rule.arn()));
             }
         }
@@ -398,7 +330,6 @@ public final class SimulatedAws implements AutoCloseable {
         return fastMode.changes();
     }
 
-    /** The functions of all regions. */
     public Collection<FunctionSpec> functions() {
         return deployed().all.functions().values();
     }
@@ -410,8 +341,7 @@ public final class SimulatedAws implements AutoCloseable {
      */
     public Result invoke(String region, String function, String qualifier, String event) {
         try {
-            Answer answer = host.invoke(function(arn(region, function)), qualifier, event);
-            return new Result(answer.payload(), answer.error());
+            return host.invoke(function(arn(region, function)), qualifier, event);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while " + function + " ran", e);
@@ -449,32 +379,28 @@ public final class SimulatedAws implements AutoCloseable {
     /** Takes a region away: its functions and machines end, its clocks stop, calls that are signed for it hang. */
     public void loseRegion(String region) {
         regions.cut(region);
-        gateway.lose(region);
-        host.lose(region);
+        lost.add(region);
+        host.killAll(region);
         deployed().groups.lose(region);
     }
 
     /** Brings a lost region back. Its machines start with the disks that they had. */
     public void restoreRegion(String region) {
         regions.mend(region);
-        gateway.restore(region);
-        host.restore(region);
+        lost.remove(region);
         deployed().groups.restore(region);
     }
 
-    /** Keeps the groups of a region from launching machines until it is restored. */
-    public void holdGroups(String region) {
-        deployed().groups.lose(region);
-    }
-
-    /** The network between regions. */
     public RegionNetwork regions() {
         return regions;
     }
 
-    /** The first three numbers of the addresses that machines get in a region. */
-    public String addressPrefix(String region) {
-        return network.prefix(region);
+    public LoopbackNetwork network() {
+        return network;
+    }
+
+    public Groups groups() {
+        return deployed().groups;
     }
 
     /** How many targets the load balancers of a region consider healthy. */
@@ -486,9 +412,8 @@ public final class SimulatedAws implements AutoCloseable {
                 .sum();
     }
 
-    /** Whether the region is lost. */
     public boolean isLost(String region) {
-        return gateway.isLost(region);
+        return lost.contains(region);
     }
 
     /** From now on the service answers functions with 503. */
@@ -531,8 +456,7 @@ public final class SimulatedAws implements AutoCloseable {
             return false;
         }
         try {
-            checkers.computeIfAbsent(region, it -> aws.at(S3Client.builder(), it).build())
-                    .headObject(h -> h.bucket(bucket).key(key));
+            aws.s3(region).headObject(h -> h.bucket(bucket).key(key));
             return true;
         } catch (NoSuchKeyException e) {
             return false;
@@ -549,12 +473,9 @@ public final class SimulatedAws implements AutoCloseable {
         if (rules == null) {
             throw new IllegalArgumentException(bucket + ": no template gives it lifecycle rules");
         }
-        try (S3Client s3 = aws.at(S3Client.builder(), region).build()) {
-            return BucketLifecycle.move(s3, bucket, rules);
-        }
+        return BucketLifecycle.move(aws.s3(region), bucket, rules);
     }
 
-    /** What the gateway asks and tells. */
     private final class Account implements Gateway.Account {
         @Override
         public Message invoke(Call call, String name, String qualifier, boolean event, String payload) {
@@ -571,13 +492,13 @@ public final class SimulatedAws implements AutoCloseable {
                     host.invokeLater(function, by, payload);
                     return new Message(202, Map.of("x-amzn-RequestId", id), "");
                 }
-                Answer answer = host.invoke(function, by, payload);
+                Result answer = host.invoke(function, by, payload);
                 Map<String, String> headers = new HashMap<>(Map.of("Content-Type", "application/json",
                         "x-amzn-RequestId", id, "X-Amz-Executed-Version", function.resolve(by).orElse("")));
                 answer.error().ifPresent(_ -> headers.put("X-Amz-Function-Error", "Unhandled"));
                 return new Message(200, headers, answer.payload());
-            } catch (LambdaHost.Refused e) {
-                return Gateway.failure(call, e.status(), e.code(), String.valueOf(e.getMessage()));
+            } catch (Refused e) {
+                return e.answer(call);
             } catch (IllegalArgumentException e) {
                 return Gateway.failure(call, 404, "ResourceNotFoundException", String.valueOf(e.getMessage()));
             } catch (InterruptedException e) {
@@ -597,8 +518,8 @@ public final class SimulatedAws implements AutoCloseable {
 
         @Override
         public boolean isCutOff(Call call) {
-            return !call.function().isEmpty()
-                    && regions.separates(call.caller().replaceAll(".*@|#.*", ""), call.region());
+            return isLost(call.region()) || (!call.function().isEmpty()
+                    && regions.separates(call.caller().replaceAll(".*@|#.*", ""), call.region()));
         }
 
         @Override
@@ -610,11 +531,16 @@ public final class SimulatedAws implements AutoCloseable {
             Map<String, List<String>> context = new HashMap<>(need.context());
             context.put("aws:RequestedRegion", List.of(call.region()));
             context.put("aws:SecureTransport", List.of("true"));
-            if (!role.grants(need.action(), need.resource(), context)) {
+            return granted(call, role, new Need(need.action(), need.resource(), context))
+                    && keyGranted(call, need, role);
+        }
+
+        private boolean granted(Call call, Policy role, Need need) {
+            boolean granted = role.grants(need.action(), need.resource(), need.context());
+            if (!granted) {
                 deny(call.function(), need.action(), need.resource());
-                return false;
             }
-            return keyGranted(call, need, role);
+            return granted;
         }
 
         /** S3 asks KMS for an encrypted object in the caller's name. */
@@ -632,11 +558,7 @@ public final class SimulatedAws implements AutoCloseable {
             Map<String, List<String>> context = Map.of("kms:ViaService",
                     List.of("s3." + call.region() + ".amazonaws.com"), "kms:EncryptionContext:aws:s3:arn",
                     List.of("arn:aws:s3:::" + bucket), "kms:ResourceAliases", List.copyOf(key.aliases()));
-            if (!role.grants(action, key.arn(), context)) {
-                deny(call.function(), action, key.arn());
-                return false;
-            }
-            return true;
+            return granted(call, role, new Need(action, key.arn(), context));
         }
 
         @Override
@@ -649,13 +571,8 @@ public final class SimulatedAws implements AutoCloseable {
                     happened(new AwsEvent.Paged(Instant.now(), form.getOrDefault("Subject", ""),
                             form.getOrDefault("Message", "")));
                 }
-                case "states:StartExecution" -> {
-                    try {
-                        executions.watch(call.region(), Json.MAPPER.readTree(answer).path("executionArn").asText());
-                    } catch (JsonProcessingException e) {
-                        throw new IllegalArgumentException("StartExecution: expected JSON, got " + answer, e);
-                    }
-                }
+                case "states:StartExecution" ->
+                    executions.watch(call.region(), Trees.parse(answer).path("executionArn").asText());
                 default -> {}
             }
         }

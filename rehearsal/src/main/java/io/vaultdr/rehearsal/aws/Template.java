@@ -1,5 +1,7 @@
 package io.vaultdr.rehearsal.aws;
 
+import static io.vaultdr.rehearsal.aws.Trees.texts;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -9,7 +11,6 @@ import io.vaultdr.runtime.Json;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,8 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
 
 /**
  * A synthesised stack.
@@ -29,7 +28,6 @@ import java.util.stream.StreamSupport;
  */
 record Template(String stack, String account, String region, Path assembly, Map<String, ObjectNode> resources) {
     private static final Pattern ENVIRONMENT = Pattern.compile("aws://(\\d{12})/([a-z0-9-]+)");
-    private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^!}][^}]*)}");
 
     /** Knows the Ref and the attributes of each resource. */
     interface References {
@@ -66,7 +64,7 @@ record Template(String stack, String account, String region, Path assembly, Map<
                     + ", expected a stack with account and region");
         }
         Path file = assembly.resolve(artifact.path("properties").path("templateFile").asText());
-        JsonNode template = Json.MAPPER.readTree(Files.newInputStream(file));
+        JsonNode template = Json.MAPPER.readTree(file.toFile());
         if (!template.path("Conditions").isEmpty()) {
             throw new IllegalArgumentException(file + ": Conditions aren't simulated");
         }
@@ -83,9 +81,8 @@ record Template(String stack, String account, String region, Path assembly, Map<
      */
     JsonNode resolve(JsonNode value, References references) {
         if (value instanceof ArrayNode array) {
-            ArrayNode resolved = Json.MAPPER.createArrayNode();
-            array.forEach(item -> resolved.add(resolve(item, references)));
-            return resolved;
+            return Json.MAPPER.createArrayNode()
+                    .addAll(array.valueStream().map(it -> resolve(it, references)).toList());
         }
         if (!(value instanceof ObjectNode object)) {
             return value;
@@ -104,16 +101,10 @@ record Template(String stack, String account, String region, Path assembly, Map<
     private JsonNode intrinsic(String name, JsonNode argument, References references) {
         return switch (name) {
             case "Ref" -> TextNode.valueOf(ref(argument.asText(), references));
-            case "Fn::GetAtt" -> {
-                String[] parts = argument.isArray()
-                        ? new String[] {argument.get(0).asText(), argument.get(1).asText()}
-                        : argument.asText().split("\\.", 2);
-                yield TextNode.valueOf(references.attribute(parts[0], parts[1]));
-            }
+            case "Fn::GetAtt" ->
+                TextNode.valueOf(references.attribute(argument.get(0).asText(), argument.get(1).asText()));
             case "Fn::Join" ->
-                TextNode.valueOf(StreamSupport.stream(resolve(argument.get(1), references).spliterator(), false)
-                        .map(JsonNode::asText)
-                        .collect(Collectors.joining(argument.get(0).asText())));
+                TextNode.valueOf(String.join(argument.get(0).asText(), texts(resolve(argument.get(1), references))));
             case "Fn::Split" -> {
                 ArrayNode parts = Json.MAPPER.createArrayNode();
                 Arrays.stream(resolve(argument.get(1), references).asText()
@@ -121,28 +112,8 @@ record Template(String stack, String account, String region, Path assembly, Map<
                 yield parts;
             }
             case "Fn::Select" -> resolve(argument.get(1), references).get(argument.get(0).asInt());
-            case "Fn::GetAZs" -> Json.MAPPER.createArrayNode().add(region + "a").add(region + "b");
-            case "Fn::Sub" -> TextNode.valueOf(substitute(argument, references));
             default -> throw new IllegalArgumentException(stack + ": " + name + " isn't simulated: " + argument);
         };
-    }
-
-    private String substitute(JsonNode argument, References references) {
-        String text = argument.isArray() ? argument.get(0).asText() : argument.asText();
-        JsonNode variables = argument.isArray() ? argument.get(1) : Json.MAPPER.createObjectNode();
-        return VARIABLE.matcher(text).replaceAll(match -> {
-            String name = match.group(1);
-            String value;
-            if (variables.has(name)) {
-                value = resolve(variables.get(name), references).asText();
-            } else if (name.contains(".")) {
-                String[] parts = name.split("\\.", 2);
-                value = references.attribute(parts[0], parts[1]);
-            } else {
-                value = ref(name, references);
-            }
-            return Matcher.quoteReplacement(value);
-        }).replace("${!", "${");
     }
 
     private String ref(String name, References references) {

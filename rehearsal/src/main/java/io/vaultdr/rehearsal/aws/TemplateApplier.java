@@ -1,19 +1,20 @@
 package io.vaultdr.rehearsal.aws;
 
+import static io.vaultdr.rehearsal.aws.Trees.text;
+import static io.vaultdr.rehearsal.aws.Trees.texts;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.vaultdr.rehearsal.aws.SimulatedAws.NotApplied;
-import io.vaultdr.runtime.Json;
 import io.vaultdr.testing.Moto;
 
-import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
-import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
-import software.amazon.awssdk.services.dynamodb.model.BillingMode;
-import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
-import software.amazon.awssdk.services.kms.KmsClient;
+import software.amazon.awssdk.services.dynamodb.model.CreateTableRequest;
 import software.amazon.awssdk.services.kms.model.KeyMetadata;
-import software.amazon.awssdk.services.route53.Route53Client;
 import software.amazon.awssdk.services.route53.model.Change;
 import software.amazon.awssdk.services.route53.model.ChangeAction;
 import software.amazon.awssdk.services.route53.model.HealthCheckConfig;
@@ -21,27 +22,28 @@ import software.amazon.awssdk.services.route53.model.ResourceRecord;
 import software.amazon.awssdk.services.route53.model.ResourceRecordSet;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
+import software.amazon.awssdk.services.s3.model.DefaultRetention;
 import software.amazon.awssdk.services.s3.model.ObjectLockEnabled;
-import software.amazon.awssdk.services.s3.model.ObjectLockRetentionMode;
+import software.amazon.awssdk.services.s3.model.ServerSideEncryptionByDefault;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryptionRule;
-import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
-import software.amazon.awssdk.services.sfn.SfnClient;
-import software.amazon.awssdk.services.sns.SnsClient;
-import software.amazon.awssdk.services.ssm.SsmClient;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.stream.StreamSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Makes what the templates describe. Tables, buckets, topics and the like are made in moto; functions, roles, alarms,
@@ -50,7 +52,7 @@ import java.util.stream.StreamSupport;
  */
 final class TemplateApplier {
     /** A rule that fires by the clock. */
-    record Timer(String region, String name, String arn, Schedule schedule, List<Target> targets) {}
+    record Timer(String region, String arn, Schedule schedule, List<Target> targets) {}
 
     /** Where a rule's event goes; {@code input} replaces the event. */
     record Target(String arn, Optional<String> input) {}
@@ -69,7 +71,29 @@ final class TemplateApplier {
             List<GroupSpec> groups, List<LoadBalancer.Spec> loadBalancers, Map<String, String> aliasRecords,
             List<NotApplied> notApplied) {}
 
-    private record Physical(String ref, Map<String, String> attributes) {}
+    /** What {@code Ref} and {@code Fn::GetAtt} return for a resource. */
+    record Physical(String ref, Map<String, String> attributes) {}
+
+    /** A resource that was made, with its resolved properties. */
+    record Resource(String type, String name, JsonNode properties, Physical physical) {
+        static List<Resource> all(Collection<Resource> resources, String type) {
+            return resources.stream().filter(it -> it.type.equals(type)).toList();
+        }
+
+        String attribute(String attribute) {
+            String value = physical.attributes.get(attribute);
+            if (value == null) {
+                throw new IllegalArgumentException(
+                        type + " " + name + ": its attribute " + attribute + " isn't known here");
+            }
+            return value;
+        }
+    }
+
+    /** Fills the SDK's builders, whose properties have CloudFormation's names. */
+    private static final ObjectMapper SDK = JsonMapper.builder()
+            .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
+            .build();
 
     private final SdkClients aws;
     private final FastMode fastMode;
@@ -81,9 +105,6 @@ final class TemplateApplier {
             new ArrayList<>(), new HashMap<>(), new ArrayList<>());
     private final Map<String, Key> keys = new HashMap<>();
 
-    /**
-     * @param parameters the values of the templates' parameters
-     */
     TemplateApplier(SdkClients aws, FastMode fastMode, List<Template> templates, Map<String, String> parameters) {
         this.aws = aws;
         this.fastMode = fastMode;
@@ -107,25 +128,19 @@ final class TemplateApplier {
     private final class Stack implements Template.References {
         private final Template template;
         private final String region;
-        private final Map<String, Physical> made = new HashMap<>();
+        private final Map<String, Resource> made = new LinkedHashMap<>();
         private final Set<String> underway = new HashSet<>();
-        private final Map<String, List<JsonNode>> rolePolicies = new HashMap<>();
-        private final Map<String, Map<String, String>> aliases = new HashMap<>();
-        private final Map<String, ObjectNode> invokeConfigs = new HashMap<>();
-        private final List<ObjectNode> functions = new ArrayList<>();
-        private final List<ObjectNode> recordSets = new ArrayList<>();
-        private final ClusterResources cluster;
 
         Stack(Template template) {
             this.template = template;
             region = template.region();
-            cluster = new ClusterResources(template.stack(), region);
         }
 
         void apply() {
-            template.resources().keySet().forEach(this::physical);
-            functions.forEach(this::function);
-            recordSets(recordSets);
+            template.resources().keySet().forEach(this::resource);
+            all("AWS::Lambda::Function").forEach(it -> function(it.name, it.properties));
+            all("AWS::Route53::RecordSet").forEach(it -> recordSet(it.properties));
+            var cluster = new ClusterResources(template.stack(), region, made.values());
             cluster.groups().forEach((group, role) -> {
                 applied.groups.add(group);
                 applied.roles.put(group.name() + "@" + region, roleOf(role, "role of " + group.name()));
@@ -133,24 +148,23 @@ final class TemplateApplier {
             applied.loadBalancers.addAll(cluster.loadBalancers());
         }
 
+        private List<Resource> all(String type) {
+            return Resource.all(made.values(), type);
+        }
+
         @Override
         public String ref(String logicalId) {
             String given = parameters.get(logicalId);
-            return given == null ? physical(logicalId).ref : given;
+            return given == null ? resource(logicalId).physical.ref : given;
         }
 
         @Override
         public String attribute(String logicalId, String attribute) {
-            String value = physical(logicalId).attributes.get(attribute);
-            if (value == null) {
-                throw new IllegalArgumentException(
-                        where(logicalId) + ": its attribute " + attribute + " isn't known here");
-            }
-            return value;
+            return resource(logicalId).attribute(attribute);
         }
 
-        private Physical physical(String logicalId) {
-            Physical known = made.get(logicalId);
+        private Resource resource(String logicalId) {
+            Resource known = made.get(logicalId);
             if (known != null) {
                 return known;
             }
@@ -159,9 +173,13 @@ final class TemplateApplier {
                 throw new IllegalArgumentException(
                         where(logicalId) + (resource == null ? ": no such resource" : ": refers to itself"));
             }
-            Physical physical = make(logicalId, resource);
-            made.put(logicalId, physical);
-            return physical;
+            String type = text(resource, "Type");
+            ObjectNode p = (ObjectNode) template.resolve(resource.withObjectProperty("Properties"), this);
+            String name = name(logicalId, p);
+            fastMode.apply(name + " (" + region + ")", type, p);
+            Resource fresh = new Resource(type, name, p, make(logicalId, type, name, p));
+            made.put(logicalId, fresh);
+            return fresh;
         }
 
         private String where(String logicalId) {
@@ -172,106 +190,55 @@ final class TemplateApplier {
             return "arn:aws:" + service + ":" + region + ":" + Moto.ACCOUNT + ":" + rest;
         }
 
-        private Physical make(String id, ObjectNode resource) {
-            String type = resource.path("Type").asText();
-            ObjectNode resolved = resource.path("Properties").isObject()
-                    ? (ObjectNode) template.resolve(resource.get("Properties"), this)
-                    : Json.MAPPER.createObjectNode();
-            ObjectNode p = fastMode.apply(name(id, resolved) + " (" + region + ")", type, resolved);
-            String name = name(id, p);
+        private Physical make(String id, String type, String name, ObjectNode p) {
             return switch (type) {
+                // These are read when the whole stack is made.
+                case "AWS::Route53::RecordSet", "AWS::Lambda::EventInvokeConfig", "AWS::AutoScaling::AutoScalingGroup",
+                        "AWS::ElasticLoadBalancingV2::Listener" ->
+                    new Physical(name, Map.of());
                 case "AWS::DynamoDB::Table" -> table(id, name, p);
                 case "AWS::S3::Bucket" -> bucket(id, name, p);
                 case "AWS::S3::BucketPolicy" -> bucketPolicy(id, p);
-                case "AWS::SNS::Topic" -> topic(name);
-                case "AWS::SSM::Parameter" -> parameter(name, p);
+                case "AWS::SNS::Topic" -> new Physical(aws.sns(region).createTopic(it -> it.name(name)).topicArn(),
+                        Map.of("TopicName", name));
+                case "AWS::SSM::Parameter" -> {
+                    aws.ssm(region).putParameter(it -> it.name(name).type(text(p, "Type")).value(text(p, "Value")));
+                    yield new Physical(name, Map.of());
+                }
                 case "AWS::SSM::Document" -> {
                     applied.documents.put(region + "/" + name, p.path("Content"));
                     yield new Physical(name, Map.of());
                 }
                 case "AWS::StepFunctions::StateMachine" -> machine(name, p);
                 case "AWS::Route53::HealthCheck" -> healthCheck(id, p);
-                case "AWS::Route53::RecordSet" -> {
-                    recordSets.add(p);
-                    yield new Physical(p.path("Name").asText(), Map.of());
-                }
-                case "AWS::IAM::Role" -> role(id, p);
-                case "AWS::IAM::Policy" -> {
-                    p.path("Roles").forEach(role -> policies(role.asText()).add(p.path("PolicyDocument")));
-                    yield new Physical(id, Map.of());
-                }
-                case "AWS::Lambda::Function" -> {
-                    functions.add(p.put("_name", name));
-                    yield new Physical(name, Map.of("Arn", arn("lambda", "function:" + name)));
-                }
+                case "AWS::IAM::Role" -> role(id, name, p);
+                case "AWS::Lambda::Function" -> new Physical(name, Map.of("Arn", functionArn(name)));
                 case "AWS::Lambda::LayerVersion" -> {
                     Path layer = asset(p.path("Content")).toAbsolutePath();
                     fastMode.apply(text(p, "LayerName"), layer);
                     yield new Physical(layer.toString(), Map.of());
                 }
-                case "AWS::Lambda::Version" ->
-                    new Physical(functionArn(p.path("FunctionName").asText()) + ":1", Map.of("Version", "1"));
-                case "AWS::Lambda::Alias" -> {
-                    String function = p.path("FunctionName").asText();
-                    aliases.computeIfAbsent(plain(function), key -> new HashMap<>())
-                            .put(p.path("Name").asText(), p.path("FunctionVersion").asText());
-                    yield new Physical(functionArn(function) + ":" + p.path("Name").asText(), Map.of());
-                }
-                case "AWS::Lambda::EventInvokeConfig" -> {
-                    invokeConfigs.put(plain(p.path("FunctionName").asText()), p);
-                    yield new Physical(id, Map.of());
-                }
+                case "AWS::Lambda::Version" -> new Physical(functionArn(name) + ":1", Map.of("Version", "1"));
+                case "AWS::Lambda::Alias" -> new Physical(functionArn(name) + ":" + text(p, "Name"), Map.of());
                 case "AWS::Lambda::Permission" -> {
-                    applied.permissions.add(new Permission(functionArn(p.path("FunctionName").asText()),
-                            p.path("Principal").asText(), p.path("SourceArn").asText("")));
+                    applied.permissions
+                            .add(new Permission(functionArn(name), text(p, "Principal"), text(p, "SourceArn")));
                     yield new Physical(id, Map.of());
                 }
                 case "AWS::Events::Rule" -> rule(id, name, p);
                 case "AWS::CloudWatch::Alarm" -> alarm(id, name, p);
                 case "AWS::SecretsManager::Secret" -> secret(name, p);
-                case "AWS::EC2::Subnet" -> {
-                    Physical subnet = notSimulated(id, type, name);
-                    cluster.subnet(subnet.ref, p);
-                    yield subnet;
-                }
-                case "AWS::EC2::LaunchTemplate" -> {
-                    cluster.launchTemplate(name, p);
-                    yield new Physical(name,
-                            Map.of("LaunchTemplateId", name, "LatestVersionNumber", "1", "DefaultVersionNumber", "1"));
-                }
-                case "AWS::IAM::InstanceProfile" -> {
-                    String arn = "arn:aws:iam::" + Moto.ACCOUNT + ":instance-profile/" + name;
-                    cluster.profile(arn, p);
-                    cluster.profile(name, p);
-                    yield new Physical(name, Map.of("Arn", arn));
-                }
-                case "AWS::AutoScaling::AutoScalingGroup" -> {
-                    cluster.group(name, p);
-                    yield new Physical(name, Map.of());
-                }
-                case "AWS::AutoScaling::LifecycleHook" -> {
-                    cluster.hook(p);
-                    yield new Physical(name, Map.of());
-                }
-                case "AWS::ElasticLoadBalancingV2::LoadBalancer" -> {
-                    String arn = arn("elasticloadbalancing", "loadbalancer/net/" + name + "/0");
-                    String dns = name + ".elb." + region + ".amazonaws.com";
-                    cluster.loadBalancer(arn, name, dns, p);
-                    yield new Physical(arn,
-                            Map.of("LoadBalancerArn", arn, "LoadBalancerName", name, "LoadBalancerFullName",
-                                    "net/" + name + "/0", "DNSName", dns, "CanonicalHostedZoneID", "Z00000000000NLB"));
-                }
-                case "AWS::ElasticLoadBalancingV2::TargetGroup" -> {
-                    String arn = arn("elasticloadbalancing", "targetgroup/" + name + "/0");
-                    cluster.targetGroup(arn, p);
-                    yield new Physical(arn, Map.of("TargetGroupArn", arn, "TargetGroupName", name,
-                            "TargetGroupFullName", "targetgroup/" + name + "/0"));
-                }
-                case "AWS::ElasticLoadBalancingV2::Listener" -> {
-                    cluster.listener(p);
-                    String arn = arn("elasticloadbalancing", "listener/net/" + id + "/0/0");
-                    yield new Physical(arn, Map.of("ListenerArn", arn));
-                }
+                case "AWS::EC2::LaunchTemplate" -> new Physical(name, Map.of("LatestVersionNumber", "1"));
+                case "AWS::IAM::InstanceProfile" ->
+                    new Physical(name, Map.of("Arn", "arn:aws:iam::" + Moto.ACCOUNT + ":instance-profile/" + name));
+                case "AWS::ElasticLoadBalancingV2::LoadBalancer" ->
+                    new Physical(arn("elasticloadbalancing", "loadbalancer/net/" + name + "/0"),
+                            Map.of("LoadBalancerFullName", "net/" + name + "/0", "DNSName",
+                                    name + ".elb." + region + ".amazonaws.com", "CanonicalHostedZoneID",
+                                    "Z00000000000NLB"));
+                case "AWS::ElasticLoadBalancingV2::TargetGroup" ->
+                    new Physical(arn("elasticloadbalancing", "targetgroup/" + name + "/0"),
+                            Map.of("TargetGroupFullName", "targetgroup/" + name + "/0"));
                 case "AWS::KMS::Key" -> key(id, type, p, p.path("MultiRegion").asBoolean());
                 case "AWS::KMS::ReplicaKey" -> key(id, type, p, true);
                 case "AWS::KMS::Alias" -> alias(name, p);
@@ -304,7 +271,7 @@ final class TemplateApplier {
                     yield "logs go to files";
                 }
                 case "AWS::EC2::SecurityGroup" -> {
-                    attributes.put("GroupId", "sg-" + id.toLowerCase(java.util.Locale.ROOT));
+                    attributes.put("GroupId", "sg-" + id.toLowerCase(Locale.ROOT));
                     yield "there is no VPC here";
                 }
                 case "AWS::EC2::FlowLog", "AWS::EC2::RouteTable", "AWS::EC2::Subnet",
@@ -324,27 +291,15 @@ final class TemplateApplier {
             applied.notApplied.add(new NotApplied(template.stack(), id, type, why));
         }
 
-        private Physical table(String id, String name, JsonNode p) {
-            try (DynamoDbClient client = aws.at(DynamoDbClient.builder(), region).build()) {
-                client.createTable(t -> t.tableName(name)
-                        .billingMode(BillingMode.PAY_PER_REQUEST)
-                        .keySchema(list(p.path("KeySchema")).stream()
-                                .map(k -> KeySchemaElement.builder()
-                                        .attributeName(text(k, "AttributeName"))
-                                        .keyType(text(k, "KeyType"))
-                                        .build())
-                                .toList())
-                        .attributeDefinitions(list(p.path("AttributeDefinitions")).stream()
-                                .map(a -> AttributeDefinition.builder()
-                                        .attributeName(text(a, "AttributeName"))
-                                        .attributeType(text(a, "AttributeType"))
-                                        .build())
-                                .toList()));
-                if (p.has("TimeToLiveSpecification")) {
-                    client.updateTimeToLive(t -> t.tableName(name)
-                            .timeToLiveSpecification(s -> s.enabled(true)
-                                    .attributeName(text(p.path("TimeToLiveSpecification"), "AttributeName"))));
-                }
+        private Physical table(String id, String name, ObjectNode p) {
+            JsonNode keys = p.deepCopy().retain("TableName", "BillingMode", "KeySchema", "AttributeDefinitions");
+            aws.dynamoDb(region)
+                    .createTable(SDK.convertValue(keys, CreateTableRequest.serializableBuilderClass()).build());
+            if (p.has("TimeToLiveSpecification")) {
+                String attribute = text(p.path("TimeToLiveSpecification"), "AttributeName");
+                aws.dynamoDb(region)
+                        .updateTimeToLive(t -> t.tableName(name)
+                                .timeToLiveSpecification(s -> s.enabled(true).attributeName(attribute)));
             }
             if (p.has("GlobalSecondaryIndexes") || p.has("LocalSecondaryIndexes")) {
                 throw new IllegalArgumentException(where(id) + ": indexes aren't made here");
@@ -353,28 +308,26 @@ final class TemplateApplier {
         }
 
         private Physical bucket(String id, String name, JsonNode p) {
-            try (S3Client client = aws.at(S3Client.builder(), region).build()) {
-                client.createBucket(b -> {
-                    b.bucket(name).objectLockEnabledForBucket(p.path("ObjectLockEnabled").asBoolean());
-                    if (!region.equals("us-east-1")) {
-                        b.createBucketConfiguration(c -> c.locationConstraint(region));
-                    }
-                });
-                if (text(p.path("VersioningConfiguration"), "Status").equals("Enabled")) {
-                    client.putBucketVersioning(
-                            v -> v.bucket(name).versioningConfiguration(c -> c.status(BucketVersioningStatus.ENABLED)));
+            S3Client client = aws.s3(region);
+            client.createBucket(b -> {
+                b.bucket(name).objectLockEnabledForBucket(p.path("ObjectLockEnabled").asBoolean());
+                if (!region.equals("us-east-1")) {
+                    b.createBucketConfiguration(c -> c.locationConstraint(region));
                 }
-                JsonNode retention = p.path("ObjectLockConfiguration").path("Rule").path("DefaultRetention");
-                if (!retention.isMissingNode()) {
-                    client.putObjectLockConfiguration(
-                            l -> l.bucket(name)
-                                    .objectLockConfiguration(c -> c.objectLockEnabled(ObjectLockEnabled.ENABLED)
-                                            .rule(r -> r.defaultRetention(d -> d
-                                                    .mode(ObjectLockRetentionMode.fromValue(text(retention, "Mode")))
-                                                    .days(retention.path("Days").asInt())))));
-                }
-                encrypt(client, name, p.path("BucketEncryption"));
+            });
+            if (text(p.path("VersioningConfiguration"), "Status").equals("Enabled")) {
+                client.putBucketVersioning(
+                        v -> v.bucket(name).versioningConfiguration(c -> c.status(BucketVersioningStatus.ENABLED)));
             }
+            JsonNode retention = p.path("ObjectLockConfiguration").path("Rule").path("DefaultRetention");
+            if (!retention.isMissingNode()) {
+                DefaultRetention lock = SDK.convertValue(retention, DefaultRetention.serializableBuilderClass())
+                        .build();
+                client.putObjectLockConfiguration(l -> l.bucket(name)
+                        .objectLockConfiguration(c -> c.objectLockEnabled(ObjectLockEnabled.ENABLED)
+                                .rule(r -> r.defaultRetention(lock))));
+            }
+            encrypt(client, name, p.path("BucketEncryption"));
             applied.bucketRegions.put(name, region);
             if (p.path("NotificationConfiguration").has("EventBridgeConfiguration")) {
                 applied.bucketsWithEvents.add(name);
@@ -392,14 +345,11 @@ final class TemplateApplier {
             for (JsonNode rule : encryption.path("ServerSideEncryptionConfiguration")) {
                 JsonNode by = rule.path("ServerSideEncryptionByDefault");
                 String keyId = text(by, "KMSMasterKeyID");
+                var byDefault = SDK.convertValue(by, ServerSideEncryptionByDefault.serializableBuilderClass()).build();
                 client.putBucketEncryption(e -> e.bucket(name)
-                        .serverSideEncryptionConfiguration(c -> c
-                                .rules(ServerSideEncryptionRule.builder().applyServerSideEncryptionByDefault(d -> {
-                                    d.sseAlgorithm(text(by, "SSEAlgorithm"));
-                                    if (!keyId.isEmpty()) {
-                                        d.kmsMasterKeyID(keyId);
-                                    }
-                                }).build())));
+                        .serverSideEncryptionConfiguration(c -> c.rules(ServerSideEncryptionRule.builder()
+                                .applyServerSideEncryptionByDefault(byDefault)
+                                .build())));
                 if (!keyId.isEmpty()) {
                     applied.bucketKeys.put(name, keys.getOrDefault(keyId, new Key(keyId, new HashSet<>())));
                 }
@@ -412,129 +362,77 @@ final class TemplateApplier {
             return new Physical(bucket, Map.of());
         }
 
-        private Physical topic(String name) {
-            try (SnsClient client = aws.at(SnsClient.builder(), region).build()) {
-                return new Physical(client.createTopic(t -> t.name(name)).topicArn(), Map.of("TopicName", name));
-            }
-        }
-
-        private Physical parameter(String name, JsonNode p) {
-            try (SsmClient client = aws.at(SsmClient.builder(), region).build()) {
-                client.putParameter(r -> r.name(name).type(text(p, "Type")).value(text(p, "Value")));
-            }
-            return new Physical(name, Map.of());
-        }
-
         private Physical secret(String name, JsonNode p) {
-            if (p.has("GenerateSecretString")) {
-                throw new IllegalArgumentException(name + ": a generated secret isn't simulated");
+            if (p.has("GenerateSecretString") || p.has("SecretString")) {
+                throw new IllegalArgumentException(name + ": a secret with a value isn't simulated");
             }
-            try (SecretsManagerClient client = aws.at(SecretsManagerClient.builder(), region).build()) {
-                String arn = client.createSecret(it -> {
-                    it.name(name);
-                    if (p.has("SecretString")) {
-                        it.secretString(text(p, "SecretString"));
-                    }
-                }).arn();
-                return new Physical(arn, Map.of("Id", arn));
-            }
+            return new Physical(aws.secrets(region).createSecret(it -> it.name(name)).arn(), Map.of());
         }
 
         private Physical machine(String name, JsonNode p) {
             applied.machineRoles.put(region + "/" + name, roleOf(text(p, "RoleArn"), "machine " + name));
-            try (SfnClient client = aws.at(SfnClient.builder(), region).build()) {
-                String arn = client
-                        .createStateMachine(
-                                m -> m.name(name).definition(text(p, "DefinitionString")).roleArn(text(p, "RoleArn")))
-                        .stateMachineArn();
-                return new Physical(arn, Map.of("Arn", arn, "Name", name));
-            }
+            String arn = aws.states(region)
+                    .createStateMachine(
+                            m -> m.name(name).definition(text(p, "DefinitionString")).roleArn(text(p, "RoleArn")))
+                    .stateMachineArn();
+            return new Physical(arn, Map.of("Arn", arn, "Name", name));
         }
 
         private Physical healthCheck(String id, JsonNode p) {
-            JsonNode c = p.path("HealthCheckConfig");
-            try (Route53Client client = aws.at(Route53Client.builder(), "aws-global").build()) {
-                HealthCheckConfig.Builder config = HealthCheckConfig.builder().type(text(c, "Type"));
-                if (c.has("FullyQualifiedDomainName")) {
-                    config.fullyQualifiedDomainName(text(c, "FullyQualifiedDomainName"))
-                            .port(c.path("Port").asInt())
-                            .resourcePath(text(c, "ResourcePath"))
-                            .requestInterval(c.path("RequestInterval").asInt())
-                            .failureThreshold(c.path("FailureThreshold").asInt());
-                }
-                if (c.has("Inverted")) {
-                    config.inverted(c.path("Inverted").asBoolean());
-                }
-                if (c.has("ChildHealthChecks")) {
-                    config.healthThreshold(c.path("HealthThreshold").asInt())
-                            .childHealthChecks(
-                                    list(c.path("ChildHealthChecks")).stream().map(JsonNode::asText).toList());
-                }
-                String check = client
-                        .createHealthCheck(h -> h.callerReference(where(id)).healthCheckConfig(config.build()))
-                        .healthCheck()
-                        .id();
-                return new Physical(check, Map.of("HealthCheckId", check));
-            }
+            var config = SDK.convertValue(p.path("HealthCheckConfig"), HealthCheckConfig.serializableBuilderClass());
+            String check = aws.route53()
+                    .createHealthCheck(h -> h.callerReference(where(id)).healthCheckConfig(config.build()))
+                    .healthCheck()
+                    .id();
+            return new Physical(check, Map.of("HealthCheckId", check));
         }
 
-        private void recordSets(List<ObjectNode> records) {
-            try (Route53Client client = aws.at(Route53Client.builder(), "aws-global").build()) {
-                for (JsonNode p : records) {
-                    if (p.has("Region")) {
-                        notApplied(text(p, "Name"), "AWS::Route53::RecordSet",
-                                "routing by latency isn't simulated; clients use their own region");
-                        continue;
-                    }
-                    if (p.has("AliasTarget")) {
-                        // The name of a load balancer.
-                        applied.aliasRecords.put(text(p, "Name").replaceFirst("\\.$", ""),
-                                text(p.path("AliasTarget"), "DNSName"));
-                        continue;
-                    }
-                    ResourceRecordSet.Builder set = ResourceRecordSet.builder()
-                            .name(text(p, "Name"))
-                            .type(text(p, "Type"))
-                            .ttl(p.path("TTL").asLong())
-                            .resourceRecords(list(p.path("ResourceRecords")).stream()
-                                    .map(r -> ResourceRecord.builder().value(r.asText()).build())
-                                    .toList());
-                    if (p.has("SetIdentifier")) {
-                        set.setIdentifier(text(p, "SetIdentifier")).weight(p.path("Weight").asLong());
-                    }
-                    if (p.has("HealthCheckId")) {
-                        set.healthCheckId(text(p, "HealthCheckId"));
-                    }
-                    client.changeResourceRecordSets(r -> r.hostedZoneId(text(p, "HostedZoneId"))
-                            .changeBatch(b -> b.changes(Change.builder()
-                                    .action(ChangeAction.CREATE)
-                                    .resourceRecordSet(set.build())
-                                    .build())));
-                }
+        private void recordSet(JsonNode p) {
+            if (p.has("Region")) {
+                notApplied(text(p, "Name"), "AWS::Route53::RecordSet",
+                        "routing by latency isn't simulated; clients use their own region");
+                return;
             }
+            if (p.has("AliasTarget")) {
+                // The name of a load balancer.
+                applied.aliasRecords.put(text(p, "Name").replaceFirst("\\.$", ""),
+                        text(p.path("AliasTarget"), "DNSName"));
+                return;
+            }
+            ResourceRecordSet.Builder set = ResourceRecordSet.builder()
+                    .name(text(p, "Name"))
+                    .type(text(p, "Type"))
+                    .ttl(p.path("TTL").asLong())
+                    .resourceRecords(p.path("ResourceRecords")
+                            .valueStream()
+                            .map(r -> ResourceRecord.builder().value(r.asText()).build())
+                            .toList());
+            if (p.has("SetIdentifier")) {
+                set.setIdentifier(text(p, "SetIdentifier")).weight(p.path("Weight").asLong());
+            }
+            if (p.has("HealthCheckId")) {
+                set.healthCheckId(text(p, "HealthCheckId"));
+            }
+            Change change = Change.builder().action(ChangeAction.CREATE).resourceRecordSet(set.build()).build();
+            aws.route53()
+                    .changeResourceRecordSets(
+                            r -> r.hostedZoneId(text(p, "HostedZoneId")).changeBatch(b -> b.changes(change)));
         }
 
-        private Physical role(String id, JsonNode p) {
-            String name = name(id, p);
-            p.path("Policies").forEach(policy -> policies(name).add(policy.path("PolicyDocument")));
+        private Physical role(String id, String name, JsonNode p) {
             if (!p.path("ManagedPolicyArns").isEmpty()) {
                 notApplied(id, "AWS::IAM::Role managed policies", "AWS' own policies aren't known here");
             }
             return new Physical(name, Map.of("Arn", "arn:aws:iam::" + Moto.ACCOUNT + ":role/" + name));
         }
 
-        private List<JsonNode> policies(String role) {
-            return rolePolicies.computeIfAbsent(role, key -> new ArrayList<>());
-        }
-
-        private Policy roleOf(String arn, String whose) {
-            // The role's policies may come later in the template.
-            template.resources()
-                    .entrySet()
-                    .stream()
-                    .filter(r -> text(r.getValue(), "Type").equals("AWS::IAM::Policy"))
-                    .forEach(r -> physical(r.getKey()));
-            return Policy.of(policies(arn.substring(arn.lastIndexOf('/') + 1)), whose);
+        /** Our roles have inline policies only. */
+        private Policy roleOf(String nameOrArn, String whose) {
+            return Policy.of(all("AWS::IAM::Role").stream()
+                    .filter(role -> role.name.equals(nameOrArn.replaceFirst(".*/", "")))
+                    .flatMap(role -> role.properties.path("Policies").valueStream())
+                    .map(policy -> policy.path("PolicyDocument"))
+                    .toList(), whose);
         }
 
         private Physical alias(String name, JsonNode p) {
@@ -543,9 +441,7 @@ final class TemplateApplier {
                 key.aliases.add(name);
                 // A bucket may name its key by the alias.
                 keys.put(arn("kms", name), key);
-                try (KmsClient client = aws.at(KmsClient.builder(), region).build()) {
-                    client.createAlias(r -> r.aliasName(name).targetKeyId(key.arn));
-                }
+                aws.kms(region).createAlias(r -> r.aliasName(name).targetKeyId(key.arn));
             }
             return new Physical(name, Map.of());
         }
@@ -554,36 +450,30 @@ final class TemplateApplier {
             if (!multiRegion && !p.has("KeySpec")) {
                 notApplied(id, type, "moto doesn't encrypt; permissions on the key are checked");
             }
-            try (KmsClient client = aws.at(KmsClient.builder(), region).build()) {
-                KeyMetadata made = client.createKey(r -> {
-                    r.multiRegion(multiRegion);
-                    if (p.has("KeySpec")) {
-                        r.keySpec(text(p, "KeySpec")).keyUsage(text(p, "KeyUsage"));
-                    }
-                }).keyMetadata();
-                Key key = new Key(made.arn(), new HashSet<>());
-                keys.put(made.arn(), key);
-                keys.put(made.keyId(), key);
-                return new Physical(made.keyId(), Map.of("Arn", made.arn(), "KeyId", made.keyId()));
-            }
+            KeyMetadata made = aws.kms(region).createKey(r -> {
+                r.multiRegion(multiRegion);
+                if (p.has("KeySpec")) {
+                    r.keySpec(text(p, "KeySpec")).keyUsage(text(p, "KeyUsage"));
+                }
+            }).keyMetadata();
+            Key key = new Key(made.arn(), new HashSet<>());
+            keys.put(made.arn(), key);
+            keys.put(made.keyId(), key);
+            return new Physical(made.keyId(), Map.of("Arn", made.arn(), "KeyId", made.keyId()));
         }
 
         private String functionArn(String nameOrArn) {
             return nameOrArn.startsWith("arn:") ? nameOrArn : arn("lambda", "function:" + nameOrArn);
         }
 
-        /** The name in a name or an ARN, qualified or not. */
-        private static String plain(String nameOrArn) {
-            return nameOrArn.startsWith("arn:") ? nameOrArn.split(":", -1)[6] : nameOrArn;
+        /** The properties of the aliases or settings of a function. */
+        private Stream<JsonNode> ofFunction(String type, String function) {
+            return all(type).stream().map(Resource::properties).filter(it -> text(it, "FunctionName").equals(function));
         }
 
-        private void function(ObjectNode p) {
-            String name = text(p, "_name");
+        private void function(String name, JsonNode p) {
             Map<String, String> environment = new HashMap<>();
-            p.path("Environment")
-                    .path("Variables")
-                    .properties()
-                    .forEach(v -> environment.put(v.getKey(), v.getValue().asText()));
+            p.at("/Environment/Variables").forEachEntry((key, value) -> environment.put(key, value.asText()));
             // Lambda unpacks a function's layer there.
             p.path("Layers")
                     .forEach(layer -> environment.replaceAll(
@@ -591,12 +481,14 @@ final class TemplateApplier {
             if (text(p.path("LoggingConfig"), "LogFormat").equals("JSON")) {
                 environment.put("AWS_LAMBDA_LOG_FORMAT", "JSON");
             }
-            JsonNode config = invokeConfigs.getOrDefault(name, Json.MAPPER.createObjectNode());
+            JsonNode config = ofFunction("AWS::Lambda::EventInvokeConfig", name).findFirst()
+                    .orElse(MissingNode.getInstance());
+            Map<String, String> aliases = ofFunction("AWS::Lambda::Alias", name)
+                    .collect(Collectors.toMap(it -> text(it, "Name"), it -> text(it, "FunctionVersion")));
             String onFailure = text(config.path("DestinationConfig").path("OnFailure"), "Destination");
-            FunctionSpec function = new FunctionSpec(name, region, arn("lambda", "function:" + name),
-                    asset(p.path("Code")), text(p, "Handler"), p.path("MemorySize").asInt(128),
-                    Duration.ofSeconds(p.path("Timeout").asInt(3)), Map.copyOf(environment), "1",
-                    Map.copyOf(aliases.getOrDefault(name, Map.of())),
+            FunctionSpec function = new FunctionSpec(name, region, functionArn(name), asset(p.path("Code")),
+                    text(p, "Handler"), p.path("MemorySize").asInt(128), Duration.ofSeconds(p.path("Timeout").asInt(3)),
+                    Map.copyOf(environment), "1", aliases,
                     p.has("ReservedConcurrentExecutions")
                             ? OptionalInt.of(p.path("ReservedConcurrentExecutions").asInt())
                             : OptionalInt.empty(),
@@ -617,8 +509,8 @@ final class TemplateApplier {
                 notApplied(id, "AWS::Events::Rule", "it is disabled");
                 return new Physical(name, Map.of("Arn", arn));
             }
-            if (p.has("EventPattern") && list(p.path("EventPattern").path("source")).stream()
-                    .noneMatch(it -> EventRules.SOURCES.contains(it.asText()))) {
+            if (p.has("EventPattern")
+                    && Collections.disjoint(texts(p.at("/EventPattern/source")), EventRules.SOURCES)) {
                 notApplied(id, "AWS::Events::Rule", "the rehearsal has no such events");
                 return new Physical(name, Map.of("Arn", arn));
             }
@@ -631,9 +523,9 @@ final class TemplateApplier {
                         new Target(text(target, "Arn"), Optional.of(text(target, "Input")).filter(i -> !i.isEmpty())));
             }
             if (p.has("EventPattern")) {
-                applied.rules.add(new EventRules.Rule(region, name, arn, p.path("EventPattern").toString(), targets));
+                applied.rules.add(new EventRules.Rule(region, arn, p.path("EventPattern").toString(), targets));
             } else {
-                applied.timers.add(new Timer(region, name, arn, Schedule.of(text(p, "ScheduleExpression")), targets));
+                applied.timers.add(new Timer(region, arn, Schedule.of(text(p, "ScheduleExpression")), targets));
             }
             return new Physical(name, Map.of("Arn", arn));
         }
@@ -646,18 +538,10 @@ final class TemplateApplier {
                         p.has("Metrics")
                                 ? "metric math isn't simulated"
                                 : "nothing here puts metrics into " + namespace);
-                return new Physical(name, Map.of("Arn", arn));
+            } else {
+                applied.alarms.add(Alarms.Alarm.of(region, name, arn, p, where(id)));
             }
-            applied.alarms.add(Alarms.Alarm.of(region, name, arn, p, where(id)));
             return new Physical(name, Map.of("Arn", arn));
         }
-    }
-
-    private static List<JsonNode> list(JsonNode array) {
-        return StreamSupport.stream(array.spliterator(), false).toList();
-    }
-
-    private static String text(JsonNode node, String field) {
-        return node.path(field).asText("");
     }
 }

@@ -35,7 +35,6 @@ public final class ActiveActiveScenarios {
 
     private ActiveActiveScenarios() {}
 
-    /** All scenarios of active-active. */
     public static final List<Scenario<?>> ALL = List.of(scenario("active-active", "automatic",
             "One cluster has voters in three regions. The leader's region dies.",
             "Clients elsewhere go on reading, and write again within seconds. Nothing is lost. After the window the"
@@ -52,17 +51,15 @@ public final class ActiveActiveScenarios {
             scenario("region-cut-off", "approval",
                     "The leader's region is cut off from the others, and later connected again.",
                     "Its clients read old data until staleReads is over, and then nothing. A person is"
-                            + " asked, and the question" + " is withdrawn. Nothing is lost, and no node is replaced.",
+                            + " asked, and the question is withdrawn. Nothing is lost, and no node is replaced.",
                     vault -> {
                         Set<String> before = vault.ids();
                         vault.outage(VaultConfig.HOME + " is cut off", HOME);
                         vault.aws().regions().cut(VaultConfig.HOME);
                         vault.changeSentinel();
                         if (isOpenBao()) {
-                            vault.await("a read at home",
-                                    () -> vault.readsNewest(HOME)
-                                            .filter(newest -> !newest)
-                                            .map(_ -> "home still answers, with old data"));
+                            vault.awaitThat("home still answers, with old data",
+                                    () -> vault.readsNewest(HOME).equals(Optional.of(false)));
                         }
                         vault.awaitPhase(Phase.ASKED);
                         vault.check("home answers no more, although its load balancer now sends clients to every node",
@@ -75,21 +72,18 @@ public final class ActiveActiveScenarios {
                     }),
             scenario("region-replaced", "approval",
                     "Home is lost, and a person approves the healing, whose function is killed. Later home"
-                            + " comes back with its" + " old disks.",
+                            + " comes back with its old disks.",
                     "Snapshots go on without home. Its old nodes never answer with old data: they are wiped"
-                            + " and join again." + " The other regions shrink, and leadership goes home.",
+                            + " and join again. The other regions shrink, and leadership goes home.",
                     vault -> {
                         vault.lose(HOME);
                         vault.changeSentinel();
-                        vault.check("a snapshot is taken without home, and proven",
-                                vault.awaitProof(vault.takeSnapshot().id(), Optional.empty()).proven());
+                        vault.check("a snapshot is taken without home, and proven", vault.proveNewSnapshot().proven());
                         vault.awaitPhase(Phase.ASKED);
                         vault.type(0, "NEEDS_APPROVAL", "status");
                         vault.type(0, "is approved", "approve");
-                        vault.await("a removed peer",
-                                () -> vault.peers()
-                                        .filter(it -> vault.layout().getFirst() < 2)
-                                        .map(_ -> "the healing has begun"));
+                        vault.awaitThat("the healing has begun",
+                                () -> vault.peers().isPresent() && vault.layout().getFirst() < 2);
                         List.of(SECOND, THIRD)
                                 .forEach(side -> vault.aws().kill(VaultConfig.region(side), VaultConfig.name("heal")));
                         vault.awaitPhase(Phase.HEALED);
@@ -98,15 +92,14 @@ public final class ActiveActiveScenarios {
                         vault.checkKept("was wiped", vault.ids(HOME), "removed");
                         vault.awaitLayout(2, 2, 1);
                         if (isOpenBao()) {
-                            vault.await("a leader at home",
-                                    () -> vault.leadingSide().filter(HOME::equals).map(_ -> "home leads again"));
+                            vault.awaitThat("home leads again", () -> vault.leadingSide().equals(Optional.of(HOME)));
                         }
                         vault.awaitLayout(2, 2, 1);
                     }),
             new Scenario<>("last-region",
                     "Two regions are lost, and one node is left. Later both come back with their old disks.",
                     "Nothing happens until a person runs recover. Then the survivor serves, and the cluster"
-                            + " grows to five" + " voters. The four old nodes never form a second cluster.",
+                            + " grows to five voters. The four old nodes never form a second cluster.",
                     context -> new ActiveActiveVault(context, "automatic", false), vault -> {
                         Set<String> survivor = vault.ids(THIRD);
                         vault.lose(HOME, SECOND);
@@ -141,8 +134,7 @@ public final class ActiveActiveScenarios {
                         vault.moveClients();
                         vault.removeOldNodes();
                         vault.awaitLayout(2, 2, 1);
-                        vault.check("a snapshot of the new nodes is proven",
-                                vault.awaitProof(vault.takeSnapshot().id(), Optional.empty()).proven());
+                        vault.check("a snapshot of the new nodes is proven", vault.proveNewSnapshot().proven());
 
                         vault.type(0, "RPO", "drill");
                     }, clientsGoOn()),
@@ -156,8 +148,8 @@ public final class ActiveActiveScenarios {
                             Side side = vault.leadingSide().orElseThrow();
                             vault.lose(side);
                             vault.changeSentinel();
-                            vault.await("no healthy target", () -> Optional.of("the load balancer has noticed")
-                                    .filter(_ -> vault.aws().healthyTargets(VaultConfig.region(side)) == 0));
+                            vault.awaitThat("the load balancer has no healthy target",
+                                    () -> vault.aws().healthyTargets(VaultConfig.region(side)) == 0);
                             vault.bringBack(side);
                             vault.awaitSteady();
                         }

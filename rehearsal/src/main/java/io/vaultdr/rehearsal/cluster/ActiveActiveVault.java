@@ -1,5 +1,7 @@
 package io.vaultdr.rehearsal.cluster;
 
+import static io.vaultdr.rehearsal.VaultConfig.region;
+
 import io.vaultdr.healing.RegionIncident;
 import io.vaultdr.infra.check.Latency;
 import io.vaultdr.infra.config.Config;
@@ -80,7 +82,7 @@ class ActiveActiveVault extends MadeVault implements RehearsedStrategy {
                                 home:
                                 """.formatted(stage, VaultConfig.RECORD, slots.window().toSeconds(),
                                 adopt.map(it -> ", adopt: " + it).orElse(""))
-                        + cluster(Side.HOME, zone, aws.addressPrefix(VaultConfig.HOME)) + other(Side.SECOND, "cc")
+                        + cluster(Side.HOME, zone, aws.network().prefix(VaultConfig.HOME)) + other(Side.SECOND, "cc")
                         + other(Side.THIRD, "dd"));
     }
 
@@ -92,18 +94,15 @@ class ActiveActiveVault extends MadeVault implements RehearsedStrategy {
                   vpc: vpc-0%4$s11223344556677
                   subnets: [subnet-0%4$s11223344556677]
                   cluster: { subnets: %5$s, routeTable: rtb-0%4$s11223344556677 }
-                """.formatted(side, region(side), host(side), network, subnets(side, aws.addressPrefix(region(side))));
-    }
-
-    static String region(Side side) {
-        return VaultConfig.region(side);
+                """.formatted(side, region(side), host(side), network,
+                subnets(side, aws.network().prefix(region(side))));
     }
 
     @Override
     void launch() {
         if (beginsAtHome) {
-            aws.holdGroups(VaultConfig.DR);
-            aws.holdGroups(VaultConfig.WITNESS);
+            // No machine starts there until the scenario brings the region back.
+            List.of(VaultConfig.DR, VaultConfig.WITNESS).forEach(aws.groups()::lose);
         }
         super.launch();
         if (beginsAtHome) {
@@ -160,9 +159,8 @@ class ActiveActiveVault extends MadeVault implements RehearsedStrategy {
     @Override
     protected void awaitSteady() throws Exception {
         awaitFiveVoters(Set.of());
-        await("five healthy targets", () -> Optional.of("every node gets clients")
-                .filter(_ -> layout()
-                        .equals(Side.ACTIVE_ACTIVE.stream().map(side -> aws.healthyTargets(region(side))).toList())));
+        awaitThat("every node gets clients", () -> layout()
+                .equals(Side.ACTIVE_ACTIVE.stream().map(side -> aws.healthyTargets(region(side))).toList()));
         changeSentinel();
         // Clients give up attempts that hang.
         Thread.sleep(3_000);
@@ -190,13 +188,17 @@ class ActiveActiveVault extends MadeVault implements RehearsedStrategy {
     }
 
     private Optional<RegionIncident> incident() {
-        return api().read("vault-dr/data/regions/incident")
+        return home.read("vault-dr/data/regions/incident")
                 .map(it -> Json.MAPPER.convertValue(it.path("data"), RegionIncident.class));
     }
 
-    /** The instances of a side. */
     Set<String> ids(Side side) {
-        return aws.instances(region(side), group(side)).keySet().stream().map(Instance::id).collect(Collectors.toSet());
+        return aws.groups()
+                .instances(region(side), group(side))
+                .keySet()
+                .stream()
+                .map(Instance::id)
+                .collect(Collectors.toSet());
     }
 
     /** How many voters home, second and third have. */
@@ -235,29 +237,18 @@ class ActiveActiveVault extends MadeVault implements RehearsedStrategy {
     /** Waits for a leader, and writes a value that lost nodes don't have. */
     void changeSentinel() throws Exception {
         sentinel++;
-        await("a write", () -> {
-            try {
-                return api().call("POST", SENTINEL, Map.of("value", sentinel)).status() == 204
-                        ? Optional.of(region(asked) + " takes writes")
-                        : Optional.empty();
-            } catch (IOException e) {
-                return Optional.empty();
-            }
-        });
+        awaitThat(region(asked) + " takes writes",
+                () -> home.attempt("POST", SENTINEL, Map.of("value", sentinel)).status() == 204);
     }
 
     /** Whether a client of {@code side} reads the newest value; empty if it gets no data. */
     Optional<Boolean> readsNewest(Side side) {
-        try {
-            VaultApi.Answer answer = new VaultApi(api().http(), addresses(side).getFirst(), api().token(),
-                    Duration.ofSeconds(1)).call("GET", SENTINEL, Map.of());
-            // A node that is catching up wouldn't know the key, or the token.
-            return Set.of(200, 403, 404).contains(answer.status())
-                    ? Optional.of(answer.body().at("/data/value").asInt() == sentinel)
-                    : Optional.empty();
-        } catch (IOException e) {
-            return Optional.empty();
-        }
+        var answer = new VaultApi(home.http(), addresses(side).getFirst(), home.token(), Duration.ofSeconds(1))
+                .attempt("GET", SENTINEL, Map.of());
+        // A node that is catching up wouldn't know the key, or the token.
+        return Set.of(200, 403, 404).contains(answer.status())
+                ? Optional.of(answer.body().at("/data/value").asInt() == sentinel)
+                : Optional.empty();
     }
 
     /** Brings regions back that are lost or cut off, and reads there all the time until their nodes get clients. */
@@ -267,12 +258,11 @@ class ActiveActiveVault extends MadeVault implements RehearsedStrategy {
             aws.restoreRegion(region(side));
         }
         var old = new AtomicInteger();
-        await("healthy nodes in " + List.of(sides), starting(), () -> {
+        awaitThat("clients read in " + List.of(sides) + ", whose nodes are healthy", starting(), () -> {
             List<Boolean> read = Stream.of(sides).flatMap(side -> readsNewest(side).stream()).toList();
             old.addAndGet(Collections.frequency(read, false));
-            return Optional.of("clients read there")
-                    .filter(_ -> read.size() == sides.length && Stream.of(sides)
-                            .allMatch(side -> aws.healthyTargets(region(side)) == Math.max(1, ids(side).size())));
+            return read.size() == sides.length && Stream.of(sides)
+                    .allMatch(side -> aws.healthyTargets(region(side)) == Math.max(1, ids(side).size()));
         });
         check("no client there has read old data", old.get() == 0);
     }
@@ -285,8 +275,7 @@ class ActiveActiveVault extends MadeVault implements RehearsedStrategy {
 
     /** Waits until home, second and third have so many voters, and there are no other nodes. */
     void awaitLayout(Integer... voters) throws Exception {
-        await("voters " + List.of(voters), starting(),
-                () -> Optional.of(layout()).filter(List.of(voters)::equals).map(it -> "voters: " + it));
+        awaitThat("voters: " + List.of(voters), starting(), () -> layout().equals(List.of(voters)));
         awaitFiveVoters(Set.of());
     }
 

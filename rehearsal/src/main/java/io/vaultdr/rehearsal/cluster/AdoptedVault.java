@@ -1,5 +1,7 @@
 package io.vaultdr.rehearsal.cluster;
 
+import static io.vaultdr.rehearsal.VaultConfig.region;
+
 import io.vaultdr.infra.config.Config;
 import io.vaultdr.model.Side;
 import io.vaultdr.rehearsal.Clients;
@@ -14,10 +16,8 @@ import io.vaultdr.testing.BaoCluster;
 import io.vaultdr.testing.BaoServer;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +33,9 @@ final class AdoptedVault extends ActiveActiveVault {
     private final BaoCluster old;
 
     /** The old cluster's own address. */
-    private final ServerSocket balancer;
+    private final String address = aws.network().prefix(VaultConfig.HOME) + ".200";
+
+    private final Relay balancer;
 
     private volatile boolean moved;
 
@@ -41,19 +43,19 @@ final class AdoptedVault extends ActiveActiveVault {
         super(context, "observe", false);
         old = BaoCluster.blank(3, Optional.of(tls), Optional.of(context.seals().of(Side.HOME))).initialize();
         var node = new InetSocketAddress(InetAddress.getLoopbackAddress(), old.addresses().getLast().getPort());
-        balancer = Relay.listen(InetAddress.ofLiteral(aws.addressPrefix(VaultConfig.HOME) + ".200"), 8_200,
+        balancer = Relay.listen(InetAddress.ofLiteral(address), 8_200,
                 client -> Relay.carry(client, node, Duration.ZERO, (_, _) -> true));
     }
 
     @Override
     protected Config configure(String zone) throws IOException {
-        return configure(zone, Optional.of("{ address: \"https://" + balancer.getInetAddress().getHostAddress()
-                + ":8200\", nodes: [127.0.0.1/32] }"));
+        return configure(zone, Optional.of("{ address: \"https://" + address + ":8200\", nodes: [127.0.0.1/32] }"));
     }
 
     @Override
     void launch() {
-        Side.ACTIVE_ACTIVE.forEach(side -> aws.holdGroups(VaultConfig.region(side)));
+        // No machine starts until the scenario brings its region back.
+        Side.ACTIVE_ACTIVE.forEach(side -> aws.groups().lose(VaultConfig.region(side)));
         super.launch();
     }
 
@@ -82,8 +84,7 @@ final class AdoptedVault extends ActiveActiveVault {
 
     /** Lets the clients use their own regions' addresses, once all new nodes vote. */
     void moveClients() throws Exception {
-        await("five new voters", starting(),
-                () -> Optional.of("the new nodes vote").filter(_ -> layout().equals(List.of(2, 2, 1))));
+        awaitThat("the new nodes vote", starting(), () -> layout().equals(List.of(2, 2, 1)));
         note(Tone.ACT, "clients move to the new addresses");
         moved = true;
         askAt(Side.HOME);
@@ -103,8 +104,6 @@ final class AdoptedVault extends ActiveActiveVault {
     public void close() {
         try (old; balancer) {
             super.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

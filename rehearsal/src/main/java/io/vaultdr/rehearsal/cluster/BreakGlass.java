@@ -3,7 +3,7 @@ package io.vaultdr.rehearsal.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.vaultdr.rehearsal.VaultApi;
-import io.vaultdr.runtime.Json;
+import io.vaultdr.rehearsal.aws.Trees;
 import io.vaultdr.runtime.VaultSettings.Edition;
 import io.vaultdr.testing.ServerProgram;
 
@@ -18,16 +18,12 @@ import java.util.Optional;
 /**
  * A person who may read the recovery keys and makes a root token from them. There is no other way to one, because the
  * first root token was revoked.
+ *
+ * @param api the API of the leader with all rights. A standby might not know yet what was just written
  */
-final class BreakGlass {
+record BreakGlass(VaultApi api) {
     /** The port on the machine where a node of OpenBao accepts recovery keys. Vault accepts them at every address. */
     private static final int PORT = 8_203;
-
-    private final VaultApi api;
-
-    private BreakGlass(VaultApi api) {
-        this.api = api;
-    }
 
     /**
      * Makes a root token.
@@ -38,7 +34,7 @@ final class BreakGlass {
     static BreakGlass with(VaultApi leader, String secret) throws IOException {
         JsonNode begun = leader.expect("PUT", "sys/generate-root/attempt", Map.of("ttl", ""));
         JsonNode last = begun;
-        for (JsonNode key : Json.MAPPER.readTree(secret).path("recovery_keys")) {
+        for (JsonNode key : Trees.parse(secret).path("recovery_keys")) {
             if (!last.path("complete").asBoolean()) {
                 last = leader.expect("PUT", "sys/generate-root/update",
                         Map.of("key", key.asText(), "nonce", begun.path("nonce").asText()));
@@ -59,31 +55,21 @@ final class BreakGlass {
 
     /** The API on the leader's machine; empty where {@code node} doesn't know the leader. */
     static Optional<VaultApi> leader(VaultApi node) {
-        try {
-            String leader = node.call("GET", "sys/leader", Map.of()).body().path("leader_address").asText();
-            if (leader.isEmpty()) {
-                return Optional.empty();
-            }
-            return Optional.of(ServerProgram.used().edition() == Edition.VAULT
-                    ? node
-                    : new VaultApi(node.http(), URI.create("http://" + URI.create(leader).getHost() + ":" + PORT), "",
-                            node.patience()));
-        } catch (IOException e) {
+        String leader = node.attempt("GET", "sys/leader", Map.of()).body().path("leader_address").asText();
+        if (leader.isEmpty()) {
             return Optional.empty();
         }
-    }
-
-    /** The API of the leader with all rights. A standby might not know yet what was just written. */
-    VaultApi api() {
-        return api;
+        return Optional.of(ServerProgram.used().edition() == Edition.VAULT
+                ? node
+                : new VaultApi(node.http(), URI.create("http://" + URI.create(leader).getHost() + ":" + PORT), "",
+                        node.patience()));
     }
 
     /** How many root tokens there are, with this one. */
     int rootTokens() throws IOException {
         int found = 0;
         for (JsonNode accessor : api.expect("LIST", "auth/token/accessors", Map.of()).at("/data/keys")) {
-            VaultApi.Answer token = api.call("POST", "auth/token/lookup-accessor",
-                    Map.of("accessor", accessor.asText()));
+            var token = api.call("POST", "auth/token/lookup-accessor", Map.of("accessor", accessor.asText()));
             for (JsonNode policy : token.body().at("/data/policies")) {
                 found += policy.asText().equals("root") ? 1 : 0;
             }
@@ -105,7 +91,6 @@ final class BreakGlass {
                 .asText();
     }
 
-    /** Revokes the root token. */
     void revoke() throws IOException {
         api.expect("POST", "auth/token/revoke-self", Map.of());
     }

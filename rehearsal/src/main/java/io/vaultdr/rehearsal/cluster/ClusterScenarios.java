@@ -12,7 +12,6 @@ import io.vaultdr.rehearsal.Scenario;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -28,7 +27,6 @@ public final class ClusterScenarios {
 
     private ClusterScenarios() {}
 
-    /** All scenarios of made clusters. */
     public static final List<Scenario<MadeVault>> ALL = List.of(scenario("initialize",
             "Both clusters are made: their groups launch blank machines, which run the boot script. Then"
                     + " InitializeCluster runs, twice.",
@@ -65,7 +63,7 @@ public final class ClusterScenarios {
                         Set<String> lost = vault.in(zone);
                         vault.event("zone " + zone + " fails, with " + lost);
                         vault.check("two of five nodes are lost", lost.size() == 2);
-                        vault.aws().loseZone(zone);
+                        vault.aws().groups().lose(zone);
                         vault.waitSlots(Slots.WINDOW + 2);
                         vault.awaitFiveVoters(lost);
                         vault.checkNeverFewer(5);
@@ -115,8 +113,7 @@ public final class ClusterScenarios {
                         String after = vault.login(HOME);
                         vault.check("there is another secret id, the same in both regions",
                                 !before.equals(after) && after.equals(vault.login(DR)));
-                        vault.check("a snapshot is taken with it, and proven",
-                                vault.awaitProof(vault.takeSnapshot().id(), Optional.empty()).proven());
+                        vault.check("a snapshot is taken with it, and proven", vault.proveNewSnapshot().proven());
                         vault.check("no secret id is in a log", vault.isInNoLog(before, after));
                     }));
 

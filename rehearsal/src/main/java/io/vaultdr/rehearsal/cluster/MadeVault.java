@@ -19,18 +19,13 @@ import io.vaultdr.rehearsal.VaultConfig;
 import io.vaultdr.rehearsal.WarmStandby;
 import io.vaultdr.rehearsal.aws.Instance;
 import io.vaultdr.rehearsal.aws.SimulatedAws;
-import io.vaultdr.runtime.Json;
+import io.vaultdr.rehearsal.aws.Trees;
 import io.vaultdr.setup.VaultSetup;
 import io.vaultdr.testing.ServerProgram;
 import io.vaultdr.testing.TestTls;
 import io.vaultdr.vault.Login;
 
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
-import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -54,6 +49,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
@@ -105,15 +101,13 @@ class MadeVault extends RehearsedVault {
         List<String> names = new ArrayList<>(List.of(SERVER_NAME, "ip:127.0.0.1"));
         sides.forEach(side -> names.add(host(side)));
         // The rehearsal itself uses addresses.
-        aws.balancerAddresses(sides.size()).forEach(it -> names.add("ip:" + it.getHostAddress()));
+        IntStream.rangeClosed(1, sides.size())
+                .forEach(n -> names.add("ip:" + aws.network().balancer(n).getHostAddress()));
         tls = TestTls.in(context.scratch().resolve("tls"), names.toArray(String[]::new));
         home = VaultApi.at(tls.trust(), URI.create("https://" + SERVER_NAME));
-        groups = AutoScalingClient.builder()
-                .region(Region.of(VaultConfig.HOME))
+        groups = aws.clients()
+                .at(AutoScalingClient.builder(), VaultConfig.HOME)
                 .endpointOverride(aws.endpoint())
-                .httpClient(UrlConnectionHttpClient.create())
-                .credentialsProvider(
-                        StaticCredentialsProvider.create(AwsBasicCredentials.create("operator", "unchecked")))
                 .build();
     }
 
@@ -185,9 +179,9 @@ class MadeVault extends RehearsedVault {
         apply(assembly, PARAMETERS, machines);
         String certificate = NodeMachines.certificate(tls);
         for (Side side : sides) {
-            try (var secrets = aws.clients().at(SecretsManagerClient.builder(), VaultConfig.region(side)).build()) {
-                secrets.createSecret(it -> it.name(TLS_SECRET).secretString(certificate));
-            }
+            aws.clients()
+                    .secrets(VaultConfig.region(side))
+                    .createSecret(it -> it.name(TLS_SECRET).secretString(certificate));
         }
         Map<String, InetAddress> names = aws.names();
         String hosts = names.entrySet()
@@ -208,15 +202,12 @@ class MadeVault extends RehearsedVault {
      * clients and is revoked.
      */
     Clients.Login initialise(Config config) throws Exception {
-        await("a blank node that answers", starting(),
-                () -> home.health() == 501 ? Optional.of("home's nodes are blank") : Optional.empty());
-        await("the end of the initialisation", starting(), () -> {
+        awaitThat("home's nodes are blank", starting(), () -> home.health() == 501);
+        awaitThat("the cluster is initialised", starting(), () -> {
             SimulatedAws.Result answer = aws.invoke(VaultConfig.HOME, VaultConfig.name("initialize-cluster"), "live",
                     scheduledEvent(Instant.now()));
             console.say(Tone.SOFT, "InitializeCluster: " + answer.error().orElse("") + " " + answer.payload());
-            return answer.error().isEmpty() && answer.payload().contains("\"DONE\"")
-                    ? Optional.of("the cluster is initialised")
-                    : Optional.empty();
+            return answer.error().isEmpty() && answer.payload().contains("\"DONE\"");
         });
         var leader = new AtomicReference<VaultApi>(home);
         await("a node that knows the leader", () -> BreakGlass.leader(home).map(it -> {
@@ -244,11 +235,6 @@ class MadeVault extends RehearsedVault {
     /** From now on the cluster is asked through the load balancer of {@code side}. */
     final void askAt(Side side) {
         home = new VaultApi(home.http(), addresses(side).getFirst(), home.token(), home.patience());
-    }
-
-    /** The cluster's API, with a token that reads its state. */
-    final VaultApi api() {
-        return home;
     }
 
     @Override
@@ -310,11 +296,10 @@ class MadeVault extends RehearsedVault {
         Map<Instance, String> all = new LinkedHashMap<>();
         sides.stream()
                 .filter(side -> side != Side.DR && !aws.isLost(VaultConfig.region(side)))
-                .forEach(side -> all.putAll(aws.instances(VaultConfig.region(side), group(side))));
+                .forEach(side -> all.putAll(aws.groups().instances(VaultConfig.region(side), group(side))));
         return all;
     }
 
-    /** The ids of home's instances. */
     Set<String> ids() {
         return instances().keySet().stream().map(Instance::id).collect(Collectors.toCollection(TreeSet::new));
     }
@@ -322,11 +307,11 @@ class MadeVault extends RehearsedVault {
     /** Home's Raft configuration; empty where nobody answers. */
     Optional<List<Peer>> peers() {
         return home.read("sys/storage/raft/configuration").map(data -> {
-            List<Peer> peers = new ArrayList<>();
-            data.path("config")
-                    .path("servers")
-                    .forEach(it -> peers.add(new Peer(it.path("node_id").asText(), it.path("voter").asBoolean(),
-                            it.path("leader").asBoolean())));
+            List<Peer> peers = data.at("/config/servers")
+                    .valueStream()
+                    .map(it -> new Peer(it.path("node_id").asText(), it.path("voter").asBoolean(),
+                            it.path("leader").asBoolean()))
+                    .toList();
             if (eventAt().isPresent()) {
                 fewestVoters.accumulateAndGet((int) peers.stream().filter(Peer::voter).count(), Math::min);
             }
@@ -377,13 +362,9 @@ class MadeVault extends RehearsedVault {
     }
 
     /** The secret id with which snapshots are taken, from the secret of a region. */
-    String login(String region) throws IOException {
-        try (var secrets = aws.clients().at(SecretsManagerClient.builder(), region).build()) {
-            return Json.MAPPER
-                    .readTree(secrets.getSecretValue(it -> it.secretId(VaultConfig.LOGIN + "/snapshot")).secretString())
-                    .path("secret_id")
-                    .asText();
-        }
+    String login(String region) {
+        var secret = aws.clients().secrets(region).getSecretValue(it -> it.secretId(VaultConfig.LOGIN + "/snapshot"));
+        return Trees.parse(secret.secretString()).path("secret_id").asText();
     }
 
     /** Destroys that secret id at the server. */
@@ -405,7 +386,6 @@ class MadeVault extends RehearsedVault {
         return true;
     }
 
-    /** Cuts the power of an instance's machine. */
     void cutPower(String instance) {
         machines.end(instance);
     }
@@ -413,11 +393,10 @@ class MadeVault extends RehearsedVault {
     /** A secret of the cluster, if it has a value. */
     Optional<String> secret(String region, String name) {
         String id = "vault-dr/" + VaultConfig.VAULT + "/" + name;
-        try (var secrets = aws.clients().at(SecretsManagerClient.builder(), region).build()) {
-            return secrets.listSecretVersionIds(it -> it.secretId(id)).versions().isEmpty()
-                    ? Optional.empty()
-                    : Optional.ofNullable(secrets.getSecretValue(it -> it.secretId(id)).secretString());
-        }
+        var secrets = aws.clients().secrets(region);
+        return secrets.listSecretVersionIds(it -> it.secretId(id)).versions().isEmpty()
+                ? Optional.empty()
+                : Optional.ofNullable(secrets.getSecretValue(it -> it.secretId(id)).secretString());
     }
 
     /**
@@ -436,11 +415,10 @@ class MadeVault extends RehearsedVault {
                             ? Optional.of("five voters in service: " + ids)
                             : Optional.empty();
         });
-        await("a fault tolerance of " + FAULT_TOLERANCE,
+        awaitThat("fault tolerance " + FAULT_TOLERANCE,
                 () -> home.read("sys/storage/raft/autopilot/state")
-                        .map(it -> it.path("failure_tolerance").asInt())
-                        .filter(it -> it == FAULT_TOLERANCE)
-                        .map(it -> "fault tolerance " + it));
+                        .filter(it -> it.path("failure_tolerance").asInt() == FAULT_TOLERANCE)
+                        .isPresent());
     }
 
     /** Terminates an instance as a person does, by its group. */
@@ -455,7 +433,7 @@ class MadeVault extends RehearsedVault {
     void follow(String instance) throws Exception {
         var steppedDown = new AtomicBoolean();
         var peer = new AtomicBoolean(true);
-        await("the end of " + instance, starting(), () -> {
+        awaitThat(instance + " is gone", starting(), () -> {
             peers().ifPresent(all -> {
                 peer.set(all.stream().anyMatch(it -> it.id().equals(instance)));
                 boolean leads = all.stream().anyMatch(it -> it.leader() && it.id().equals(instance));
@@ -463,7 +441,7 @@ class MadeVault extends RehearsedVault {
                     steppedDown.set(true);
                 }
             });
-            return ids().contains(instance) ? Optional.empty() : Optional.of(instance + " is gone");
+            return !ids().contains(instance);
         });
         check("the leader stepped down first", steppedDown.get());
         check("its peer was removed before its machine ended", !peer.get());
@@ -481,7 +459,7 @@ class MadeVault extends RehearsedVault {
 
     /** Replaces all nodes by an instance refresh, as the pipeline of the image does, and waits for its end. */
     void refresh(String image) throws Exception {
-        aws.image(VaultConfig.HOME, group, image);
+        aws.groups().image(VaultConfig.HOME, group, image);
         groups.startInstanceRefresh(it -> it.autoScalingGroupName(group));
         await("the end of the instance refresh", starting().multipliedBy(NODES), () -> {
             var _ = peers();

@@ -1,6 +1,5 @@
 package io.vaultdr.rehearsal.cluster;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -10,6 +9,8 @@ import io.vaultdr.rehearsal.aws.Instance;
 import io.vaultdr.rehearsal.aws.InstanceMetadata;
 import io.vaultdr.rehearsal.aws.Machines;
 import io.vaultdr.rehearsal.aws.Machines.CommandResult;
+import io.vaultdr.rehearsal.aws.ProcessStarter;
+import io.vaultdr.rehearsal.aws.Trees;
 import io.vaultdr.runtime.Json;
 import io.vaultdr.runtime.Settings;
 import io.vaultdr.runtime.VaultSettings;
@@ -150,7 +151,6 @@ public final class NodeMachines implements Machines, AutoCloseable {
         machines.keySet().forEach(this::end);
     }
 
-    /** One machine. */
     private final class Machine {
         private final Instance instance;
         private final Path folder;
@@ -175,7 +175,9 @@ public final class NodeMachines implements Machines, AutoCloseable {
                     if (ended) {
                         return;
                     }
-                    systemctl = new Systemctl(folder, new Systemctl.Unit(this::startServer, this::stopServer, this::pid), context.processes()::start);
+                    systemctl = new Systemctl(folder,
+                            new Systemctl.Unit(this::startServer, this::stopServer, this::pid),
+                            context.processes()::start);
                     metadata = new InstanceMetadata(instance, tags);
                 }
                 int code = script("boot").waitFor();
@@ -197,26 +199,23 @@ public final class NodeMachines implements Machines, AutoCloseable {
 
         /** Copies the node's parameter with the paths and the seal of this machine; returns the name of the copy. */
         private String ownParameter(String name) {
-            try (SsmClient ssm = context.aws().clients().at(SsmClient.builder(), instance.region()).build()) {
-                ObjectNode node = (ObjectNode) Json.MAPPER
-                        .readTree(ssm.getParameter(it -> it.name(name)).parameter().value());
-                node.put("dataDirectory", folder + node.path("dataDirectory").asText());
-                if (seal.type().equals("static")) {
-                    node.putObject("seal").put("type", "static").put("file", seal.key());
-                }
-                // Machines have no DNS.
-                for (JsonNode region : node.at("/activeActive/regions")) {
-                    URI address = URI.create(region.path("address").asText());
-                    ((ObjectNode) region).put("address", "https://"
-                            + Objects.requireNonNull(context.aws().names().get(address.getHost())).getHostAddress()
-                            + ":" + address.getPort());
-                }
-                String own = name + "/" + instance.id();
-                ssm.putParameter(it -> it.name(own).type(ParameterType.STRING).overwrite(true).value(node.toString()));
-                return own;
-            } catch (JsonProcessingException e) {
-                throw new IllegalStateException(name + ": expected JSON", e);
+            SsmClient ssm = context.aws().clients().ssm(instance.region());
+            ObjectNode node = (ObjectNode) Trees.parse(ssm.getParameter(it -> it.name(name)).parameter().value());
+            node.put("dataDirectory", folder + node.path("dataDirectory").asText());
+            if (seal.type().equals("static")) {
+                node.putObject("seal").put("type", "static").put("file", seal.key());
             }
+            // Machines have no DNS.
+            for (JsonNode region : node.at("/activeActive/regions")) {
+                URI address = URI.create(region.path("address").asText());
+                ((ObjectNode) region).put("address",
+                        "https://"
+                                + Objects.requireNonNull(context.aws().names().get(address.getHost())).getHostAddress()
+                                + ":" + address.getPort());
+            }
+            String own = name + "/" + instance.id();
+            ssm.putParameter(it -> it.name(own).type(ParameterType.STRING).overwrite(true).value(node.toString()));
+            return own;
         }
 
         private Process script(String command) throws IOException {
@@ -291,11 +290,7 @@ public final class NodeMachines implements Machines, AutoCloseable {
 
         private synchronized void end() {
             ended = true;
-            for (Process process : processes) {
-                List<ProcessHandle> started = process.descendants().toList();
-                process.destroyForcibly();
-                started.forEach(ProcessHandle::destroyForcibly);
-            }
+            processes.forEach(ProcessStarter::kill);
             if (systemctl != null) {
                 systemctl.close();
             }

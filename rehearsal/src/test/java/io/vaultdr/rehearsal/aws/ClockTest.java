@@ -68,7 +68,7 @@ class ClockTest {
     }
 
     @Test
-    void tellsEventBridgeWhatCloudWatchTells() throws Exception {
+    void sendsEventBridgeTheEventOfCloudWatch() throws Exception {
         Alarms clock = new Alarms(metrics, List.of(alarm("breaching")), START);
         put(-1, 1);
 

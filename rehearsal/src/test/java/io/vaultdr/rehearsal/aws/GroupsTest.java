@@ -34,9 +34,9 @@ class GroupsTest {
 
     private final MovedClock clock = new MovedClock();
     private final Running machines = new Running();
-    private final List<String> told = new ArrayList<>();
+    private final List<String> events = new ArrayList<>();
     private final LoopbackNetwork network = LoopbackNetwork.take();
-    private final Groups groups = new Groups(machines, network, clock, 1, new Told());
+    private final Groups groups = new Groups(machines, network, clock, 1, new Recorder());
 
     /** Five over three zones, in service. */
     @BeforeEach
@@ -60,7 +60,7 @@ class GroupsTest {
     void spreadsOverZonesAndTakesClientsOnlyAfterTheLaunchHook() {
         assertEquals(Map.of("a", 2, "b", 2, "c", 1), perZone());
         assertEquals(Set.of("InService"), states());
-        List<String> of = told.stream().filter(it -> it.endsWith(first())).toList();
+        List<String> of = events.stream().filter(it -> it.endsWith(first())).toList();
         assertEquals(List.of("Pending:Wait " + first(), "held by launch " + first(), "registered " + first(),
                 "InService " + first()), of);
     }
@@ -95,7 +95,7 @@ class GroupsTest {
         String going = first();
         groups.terminate(REGION, going, false);
         assertEquals("Terminating", state(going));
-        assertTrue(told.contains("deregistered " + going));
+        assertTrue(events.contains("deregistered " + going));
         groups.tick();
         assertEquals(5, counted());
         pass(DRAINING);
@@ -121,7 +121,7 @@ class GroupsTest {
         String dead = first();
         machines.end(dead);
         groups.tick();
-        pass(Groups.UNWELL.minusSeconds(1));
+        pass(Groups.STATUS_CHECK.minusSeconds(1));
         assertEquals("InService", state(dead));
         pass(Duration.ofSeconds(1));
         assertEquals("Terminating", state(dead));
@@ -136,9 +136,9 @@ class GroupsTest {
         List<String> dead = shown().stream().limit(2).map(it -> it.instance().id()).toList();
         dead.forEach(machines::end);
         groups.tick();
-        pass(Groups.UNWELL);
+        pass(Groups.STATUS_CHECK);
         assertEquals("InService", state(dead.getFirst()));
-        assertEquals(7, counted(), "what is unwell doesn't count, so both are replaced at once");
+        assertEquals(7, counted(), "unhealthy instances don't count, so both are replaced at once");
         letIn();
         groups.tick();
         assertEquals("Terminating", state(dead.getFirst()));
@@ -151,7 +151,7 @@ class GroupsTest {
         groups.suspend(REGION, GROUP, List.of("ReplaceUnhealthy"), true);
         machines.end(dead);
         groups.tick();
-        pass(Groups.UNWELL);
+        pass(Groups.STATUS_CHECK);
         assertEquals("InService", state(dead));
         groups.suspend(REGION, GROUP, List.of(), false);
         groups.tick();
@@ -170,7 +170,7 @@ class GroupsTest {
     void replacesALostZoneInTheOthers() {
         groups.lose("a");
         groups.tick();
-        pass(Groups.UNWELL);
+        pass(Groups.STATUS_CHECK);
         letIn();
         assertEquals(Map.of("b", 3, "c", 2), perZone());
     }
@@ -183,7 +183,7 @@ class GroupsTest {
         Set<String> before = ids();
         groups.image(REGION, GROUP, "image-2");
         groups.refresh(REGION, GROUP);
-        assertThrows(Groups.Refused.class, () -> groups.refresh(REGION, GROUP));
+        assertThrows(Refused.class, () -> groups.refresh(REGION, GROUP));
         for (int i = 0; i < 5; i++) {
             groups.tick();
             assertEquals(6, counted(), "a new one is launched first");
@@ -197,7 +197,7 @@ class GroupsTest {
         groups.tick();
         assertEquals("Successful", groups.newestRefresh(REGION, GROUP).orElseThrow().status());
         assertTrue(before.stream().noneMatch(ids()::contains));
-        assertTrue(told.contains("refresh Succeeded"));
+        assertTrue(events.contains("refresh Succeeded"));
     }
 
     @Test
@@ -210,23 +210,23 @@ class GroupsTest {
         groups.tick();
         groups.complete(REGION, GROUP, LAUNCH.name(), only("Pending:Wait"), false);
         assertEquals("Failed", groups.newestRefresh(REGION, GROUP).orElseThrow().status());
-        assertTrue(told.contains("refresh Failed"));
+        assertTrue(events.contains("refresh Failed"));
     }
 
     @Test
     void refusesWhatItDoesNotKnow() {
         assertEquals(Optional.empty(), groups.view(REGION, "another"));
-        assertThrows(Groups.Refused.class, () -> groups.capacity(REGION, GROUP, 7));
-        assertThrows(Groups.Refused.class, () -> groups.complete(REGION, GROUP, LAUNCH.name(), first(), true),
+        assertThrows(Refused.class, () -> groups.capacity(REGION, GROUP, 7));
+        assertThrows(Refused.class, () -> groups.complete(REGION, GROUP, LAUNCH.name(), first(), true),
                 "no hook holds it");
-        assertThrows(Groups.Refused.class, () -> groups.suspend(REGION, GROUP, List.of("AlarmNotification"), true));
-        assertThrows(Groups.Refused.class, () -> groups.terminate(REGION, "i-none", false));
+        assertThrows(Refused.class, () -> groups.suspend(REGION, GROUP, List.of("AlarmNotification"), true));
+        assertThrows(Refused.class, () -> groups.terminate(REGION, "i-none", false));
     }
 
     /** Boots what is launched and completes its hook. */
     private void letIn() {
         pass(Groups.BOOT);
-        for (Groups.Shown shown : groups.view(REGION, GROUP).orElseThrow().instances()) {
+        for (Groups.InstanceView shown : groups.view(REGION, GROUP).orElseThrow().instances()) {
             if (shown.state() == Groups.State.PENDING_WAIT) {
                 groups.complete(REGION, GROUP, LAUNCH.name(), shown.instance().id(), true);
             }
@@ -238,7 +238,7 @@ class GroupsTest {
         groups.tick();
     }
 
-    private List<Groups.Shown> shown() {
+    private List<Groups.InstanceView> shown() {
         return groups.view(REGION, GROUP).orElseThrow().instances();
     }
 
@@ -291,25 +291,25 @@ class GroupsTest {
         return perZone;
     }
 
-    private final class Told implements Groups.Listener {
+    private final class Recorder implements Groups.Listener {
         @Override
         public void held(Instance instance, Hook hook, String token) {
-            told.add("held by " + hook.name() + " " + instance.id());
+            events.add("held by " + hook.name() + " " + instance.id());
         }
 
         @Override
         public void changed(Instance instance, String state) {
-            told.add(state + " " + instance.id());
+            events.add(state + " " + instance.id());
         }
 
         @Override
         public void target(Instance instance, List<String> targetGroups, boolean registered) {
-            told.add((registered ? "registered " : "deregistered ") + instance.id());
+            events.add((registered ? "registered " : "deregistered ") + instance.id());
         }
 
         @Override
         public void refreshed(String region, String group, String refresh, String what) {
-            told.add("refresh " + what);
+            events.add("refresh " + what);
         }
     }
 
@@ -331,7 +331,6 @@ class GroupsTest {
         public boolean runs(String instanceId) {
             return running.contains(instanceId);
         }
-
     }
 
     private static final class MovedClock extends Clock {

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vaultdr.rehearsal.ChildProcesses;
 import io.vaultdr.rehearsal.aws.AwsEvent.FunctionEnded;
 import io.vaultdr.rehearsal.aws.AwsEvent.FunctionStarted;
-import io.vaultdr.rehearsal.aws.Sandbox.Answer;
+import io.vaultdr.rehearsal.aws.SimulatedAws.Result;
 import io.vaultdr.runtime.Json;
 import io.vaultdr.testing.Moto;
 
@@ -37,8 +37,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -48,6 +50,7 @@ class LambdaHostIT {
     private static final List<AwsEvent> EVENTS = new CopyOnWriteArrayList<>();
     private static final List<Call.Need> DENIED = new CopyOnWriteArrayList<>();
     private static final BlockingQueue<FunctionSpec> FAILED = new LinkedBlockingQueue<>();
+    private static final Set<String> LOST = ConcurrentHashMap.newKeySet();
     private static ChildProcesses children;
     private static Gateway gateway;
     private static Moto.Server moto;
@@ -70,12 +73,18 @@ class LambdaHostIT {
                 }
                 return granted;
             }
+
+            @Override
+            public boolean isCutOff(Call call) {
+                return LOST.contains(call.region());
+            }
         });
         moto = Moto.server(scratch, gateway.port());
         gateway.moto(moto.endpoint());
         outside = new SdkClients(gateway.endpoint(), "outside");
-        host = new LambdaHost(new LambdaHost.Setup(scratch, FunctionCode.in(scratch), gateway.endpoint(),
-                region -> hosts, children::start, (function, line) -> {}, EVENTS::add, FAILED::add, 0.001));
+        host = new LambdaHost(new LambdaHost.Setup(scratch, new FunctionCode(scratch, children::start),
+                gateway.endpoint(), region -> hosts, children::start, (function, line) -> {}, EVENTS::add, FAILED::add,
+                LOST::contains, 0.001));
         for (String region : List.of("eu-west-1", "eu-central-1")) {
             try (S3Client s3 = outside.at(S3Client.builder(), region).build()) {
                 s3.createBucket(
@@ -110,16 +119,16 @@ class LambdaHostIT {
         assertEquals("2", second.path("calls").asText(), "the second call finds a warm JVM");
         assertEquals(first.path("pid"), second.path("pid"));
         assertTrue(ended("tells").coldStart().isPresent());
-        assertThrows(LambdaHost.Refused.class, () -> host.invoke(function, "none", "{}"));
+        assertThrows(Refused.class, () -> host.invoke(function, "none", "{}"));
     }
 
     @Test
     void answersErrorsExitsAndTimeOutsAsLambdaDoes() throws Exception {
         FunctionSpec function = function("errs", Duration.ofSeconds(2), 0);
 
-        Answer failed = invoke(function, Map.of("do", "fail"));
-        Answer exited = invoke(function, Map.of("do", "exit"));
-        Answer late = invoke(function, Map.of("do", "sleep", "millis", "60000"));
+        Result failed = invoke(function, Map.of("do", "fail"));
+        Result exited = invoke(function, Map.of("do", "exit"));
+        Result late = invoke(function, Map.of("do", "sleep", "millis", "60000"));
 
         assertEquals(Optional.of("java.lang.IllegalStateException"), failed.error());
         assertEquals("as the event asked", json(failed).path("errorMessage").asText());
@@ -139,7 +148,7 @@ class LambdaHostIT {
             Thread.sleep(50);
         }
 
-        assertThrows(LambdaHost.Refused.class, () -> host.invoke(function, "live", "{}"));
+        assertThrows(Refused.class, () -> host.invoke(function, "live", "{}"));
 
         assertEquals("{\"calls\":\"1\"}", second.get(60, TimeUnit.SECONDS).payload());
         assertEquals("{\"calls\":\"1\"}", first.get(60, TimeUnit.SECONDS).payload());
@@ -160,8 +169,8 @@ class LambdaHostIT {
     void writesToBucketsOfItsRegionAndIsSentAwayFromOthers() throws Exception {
         FunctionSpec function = function("writes", Duration.ofSeconds(60), 0);
 
-        Answer here = invoke(function, Map.of("do", "write", "bucket", "in-eu-west-1"));
-        Answer elsewhere = invoke(function, Map.of("do", "write", "bucket", "in-eu-central-1"));
+        Result here = invoke(function, Map.of("do", "write", "bucket", "in-eu-west-1"));
+        Result elsewhere = invoke(function, Map.of("do", "write", "bucket", "in-eu-central-1"));
 
         assertEquals(Optional.empty(), here.error(), here.payload());
         assertEquals("hello", json(here).path("read").asText());
@@ -172,7 +181,7 @@ class LambdaHostIT {
     void deniesWhatTheRoleDoesNotGrant() throws Exception {
         FunctionSpec function = function("denied", Duration.ofSeconds(60), 0);
 
-        Answer answer = invoke(function, Map.of("do", "put", "table", "some"));
+        Result answer = invoke(function, Map.of("do", "put", "table", "some"));
 
         assertEquals(Optional.of("software.amazon.awssdk.services.dynamodb.model.DynamoDbException"), answer.error(),
                 answer.payload());
@@ -184,7 +193,7 @@ class LambdaHostIT {
     void refusesTheCallsOfFunctionsToAService() throws Exception {
         gateway.refuse("kms");
         FunctionSpec function = function("refused", Duration.ofSeconds(60), 0);
-        Answer answer = invoke(function, Map.of("do", "key"));
+        Result answer = invoke(function, Map.of("do", "key"));
 
         assertTrue(answer.payload().contains("503"), answer.payload());
     }
@@ -195,11 +204,11 @@ class LambdaHostIT {
         var running = later(function, Map.of("do", "sleep", "millis", "50000"));
         Thread.sleep(3000);
 
-        host.lose("us-east-2");
-        gateway.lose("us-east-2");
+        LOST.add("us-east-2");
+        host.killAll("us-east-2");
 
         assertEquals(Optional.of("Runtime.ExitError"), running.get(10, TimeUnit.SECONDS).error());
-        assertThrows(LambdaHost.Refused.class, () -> host.invoke(function, "live", "{}"));
+        assertThrows(Refused.class, () -> host.invoke(function, "live", "{}"));
         try (DynamoDbClient lost = outside.at(DynamoDbClient.builder(), "us-east-2")
                 .overrideConfiguration(o -> o.apiCallTimeout(Duration.ofSeconds(3)))
                 .build(); DynamoDbClient other = outside.at(DynamoDbClient.builder(), "us-east-1").build()) {
@@ -251,12 +260,12 @@ class LambdaHostIT {
                 name.equals("twice") ? OptionalInt.of(2) : OptionalInt.empty(), retries, Optional.empty());
     }
 
-    private static Answer invoke(FunctionSpec function, Map<String, String> event) throws Exception {
+    private static Result invoke(FunctionSpec function, Map<String, String> event) throws Exception {
         return host.invoke(function, "live", Json.MAPPER.writeValueAsString(event));
     }
 
-    private static CompletableFuture<Answer> later(FunctionSpec function, Map<String, String> event) {
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
+    private static CompletableFuture<Result> later(FunctionSpec function, Map<String, String> event) {
+        CompletableFuture<Result> answer = new CompletableFuture<>();
         Thread.ofVirtual().start(() -> {
             try {
                 answer.complete(invoke(function, event));
@@ -267,7 +276,7 @@ class LambdaHostIT {
         return answer;
     }
 
-    private static JsonNode json(Answer answer) throws IOException {
+    private static JsonNode json(Result answer) throws IOException {
         return Json.MAPPER.readTree(answer.payload());
     }
 
