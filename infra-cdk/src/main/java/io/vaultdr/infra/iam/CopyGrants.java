@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * Resource policies that let roles of home's account use the bucket and key of a copy in another account: add archives
- * and manifests, read manifests and proofs, and read archives for a promotion. None of the roles can overwrite or
+ * and manifests, read manifests and proofs, and read archives for a promotion or a drill. No role can overwrite or
  * delete anything, write a proof, or change bucket, lock or key.
  *
  * <p>
@@ -51,6 +51,9 @@ public record CopyGrants(String home, String bucket, String region, List<String>
             writers.add(names.roleArn(dr, "take-snapshot"));
             lookers.add(names.roleArn(dr, "rotate-logins"));
             restorers.add(names.roleArn(dr, "promote"));
+            if (vault.bootsDrills()) {
+                restorers.add(names.roleArn(dr, "drill-cluster"));
+            }
             if (config.vantages().containsKey(dr)) {
                 lookers.add(names.iamRole(names.prefix() + "-probe-" + dr));
             }
