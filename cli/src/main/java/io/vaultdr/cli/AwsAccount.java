@@ -1,7 +1,7 @@
 package io.vaultdr.cli;
 
 import io.vaultdr.aws.AwsClients;
-import io.vaultdr.infra.config.Config;
+import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.model.Failure;
 
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
@@ -13,6 +13,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sts.StsClient;
 
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -33,13 +34,14 @@ final class AwsAccount {
         return new AwsClients(DefaultCredentialsProvider.builder().build());
     }
 
-    /** The configuration with the account that it is deployed in: its own, or the one that you are signed in to. */
-    static Config of(Config config) {
-        if (config.account().isPresent()) {
-            return config;
-        }
-        Iterator<String> regions = config.vaults()
-                .stream()
+    /** The vault with its account: the configured one, or the one that you are signed in to. */
+    static Vault of(Vault vault) {
+        return vault.inAccount(vault.deployment().account().orElseGet(() -> signedIn(List.of(vault))));
+    }
+
+    /** Asks the regions of {@code vaults} for the id of the account that you are signed in to. */
+    static String signedIn(List<Vault> vaults) {
+        Iterator<String> regions = vaults.stream()
                 .flatMap(vault -> vault.bucketRegions().stream())
                 .distinct()
                 .iterator();
@@ -48,7 +50,7 @@ final class AwsAccount {
                     .region(Region.of(regions.next()))
                     .httpClientBuilder(UrlConnectionHttpClient.builder())
                     .build()) {
-                return config.inAccount(sts.getCallerIdentity().account());
+                return sts.getCallerIdentity().account();
             } catch (SdkException e) {
                 // One region may be down: that may be why somebody uses this command.
                 if (!regions.hasNext() || signedOut(e).isPresent()) {

@@ -1,5 +1,11 @@
 package io.vaultdr.cli;
 
+import io.vaultdr.infra.config.Config;
+import io.vaultdr.infra.config.Config.Vault;
+import io.vaultdr.infra.config.ConfigFile;
+import io.vaultdr.infra.config.ConfigFile.Loaded;
+import io.vaultdr.infra.config.ConfigMistake;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
@@ -7,14 +13,16 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 import java.io.Console;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** What all commands share: the options for help, where they print, and how they ask a person. */
+/** What all commands share: the options for help, the configuration, printing, and asking a person. */
 @Command(
     mixinStandardHelpOptions = true,
     descriptionHeading = "%n",
@@ -28,6 +36,11 @@ import java.util.stream.IntStream;
             "2:the command can't run as it was typed; nothing was done",
             "3:AWS or a function failed, or didn't answer"})
 abstract class BaseCommand implements Callable<Integer> {
+    /** The checkout that {@code ./vault-dr} runs from. */
+    static final Path ROOT = Path.of(System.getProperty("vaultdr.root", "."));
+
+    static final Path FUNCTIONS_ZIP = ROOT.resolve("functions/target/vault-dr-functions.zip");
+
     /** A longer cell pushes the rest of its row to the right. */
     private static final int WIDEST = 48;
 
@@ -38,13 +51,36 @@ abstract class BaseCommand implements Callable<Integer> {
         return Objects.requireNonNull(spec);
     }
 
-    /** Where the answer goes. */
     final PrintWriter out() {
         return spec().commandLine().getOut();
     }
 
     final void say(String line) {
         out().println(line);
+    }
+
+    /** Reads a configuration, with or without mistakes. A file that can't be read is a {@link UsageError}. */
+    static Loaded load(Path file) {
+        try {
+            return ConfigFile.load(file);
+        } catch (IOException e) {
+            throw new UsageError(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Reads a configuration that has to be good. The {@link UsageError} lists all its mistakes. */
+    static Config read(Path file) {
+        return switch (load(file)) {
+            case Loaded.Good(Config config) -> config;
+            case Loaded.Bad(List<ConfigMistake> mistakes) -> throw new UsageError(
+                    mistakes.stream().map(mistake -> "\n  " + mistake).collect(Collectors.joining("", file + ":", "")));
+        };
+    }
+
+    static Vault find(Config config, String name) {
+        return config.vault(name)
+                .orElseThrow(() -> new UsageError(config.file() + " has no vault '" + name + "', expected "
+                        + config.vaults().stream().map(vault -> vault.id().value()).collect(Collectors.joining(", "))));
     }
 
     /**

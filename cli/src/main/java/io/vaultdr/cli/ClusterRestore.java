@@ -8,17 +8,18 @@ import io.vaultdr.promotion.RestoreGuards;
 import io.vaultdr.promotion.SnapshotPromotion;
 import io.vaultdr.promotion.SnapshotPromotion.DrNode;
 import io.vaultdr.promotion.Voters;
+import io.vaultdr.recovery.ArchiveFile;
+import io.vaultdr.recovery.RestoreFit;
 import io.vaultdr.recovery.RestoreFit.Consequence;
 import io.vaultdr.runtime.Deadline;
+import io.vaultdr.runtime.Directories;
 import io.vaultdr.runtime.VaultSettings;
-import io.vaultdr.recovery.ArchiveFile;
 import io.vaultdr.snapshot.AuditDevices;
 import io.vaultdr.snapshot.Canary;
 import io.vaultdr.snapshot.Manifest;
 import io.vaultdr.snapshot.NodeConfiguration;
 import io.vaultdr.snapshot.Proofs;
 import io.vaultdr.snapshot.RestoreEffects;
-import io.vaultdr.recovery.RestoreFit;
 import io.vaultdr.snapshot.SnapshotStore;
 import io.vaultdr.vault.LeaderFinder;
 import io.vaultdr.vault.LeaderFinder.Finding;
@@ -27,13 +28,9 @@ import io.vaultdr.vault.VaultClient;
 import io.vaultdr.vault.VaultClient.NodeStatus;
 import io.vaultdr.vault.VaultClients;
 
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -47,8 +44,11 @@ import java.util.function.Supplier;
 /**
  * Restores a chosen snapshot into the one blank node of a cluster, as a failover does, and lets the other nodes join.
  * If it is interrupted, the same command continues: the node and the journal show how far it came.
+ *
+ * @param name the cluster's name, {@code <vault>-<side>}
+ * @param scratch the folder for the archive and the journal
  */
-final class ClusterRestore {
+record ClusterRestore(String name, Tools tools, Path scratch, PrintWriter out) {
     private static final Duration LOOK = Duration.ofSeconds(5);
 
     /**
@@ -63,25 +63,6 @@ final class ClusterRestore {
             List<? extends SnapshotStore> stores, List<? extends Proofs> proofs, Supplier<List<String>> obstacles,
             Supplier<Optional<LastSeen>> lastSeen, BiFunction<URI, PrintWriter, NodeCommands> commands,
             SnapshotPromotion.Documents documents, Optional<Capacity> capacity, Clock clock) {}
-
-    private final String name;
-    private final Tools tools;
-    private final Path scratch;
-    private final PrintWriter out;
-    private final LeaderFinder leaders;
-
-    /**
-     * Restores into the cluster called {@code name}, {@code <vault>-<side>}.
-     *
-     * @param scratch the folder for the archive and the journal
-     */
-    ClusterRestore(String name, Tools tools, Path scratch, PrintWriter out) {
-        this.name = name;
-        this.tools = tools;
-        this.scratch = scratch;
-        this.out = out;
-        this.leaders = new LeaderFinder(tools.clients());
-    }
 
     /**
      * Restores snapshot {@code id}.
@@ -98,9 +79,9 @@ final class ClusterRestore {
                         + String.join(", ", tools.stores().getFirst().newestIds(5))));
         describe(snapshot);
         Path journalFile = scratch.resolve(name + "-" + id + ".journal.json");
-        RestoreJournal journal = journal(journalFile);
+        RestoreJournal journal = new RestoreJournal(journalFile, out);
         boolean resumed = !journal.remembered().isEmpty();
-        Finding nodes = leaders.find(tools.cluster(), LOOK);
+        Finding nodes = new LeaderFinder(tools.clients()).find(tools.cluster(), LOOK);
         Optional<VaultClient> blank = blank(nodes);
         NodeConfiguration target = blank.map(VaultClient::sealStatus)
                 .map(known(snapshot)::saying)
@@ -135,8 +116,8 @@ final class ClusterRestore {
                 deadline);
         checkCanary(snapshot, node);
         grow(snapshot, deadline);
-        delete(archive);
-        delete(journalFile);
+        Directories.delete(archive);
+        Directories.delete(journalFile);
         RestoreEffects.shut(snapshot.needs().sealedNamespaces()).ifPresent(out::println);
         out.println(name + " serves " + id + ". The snapshot's tokens, recovery keys and policies are valid now.");
         return ExitCode.OK;
@@ -163,16 +144,6 @@ final class ClusterRestore {
         RestoreEffects.sentences(snapshot, tools.proofs()).forEach(effect -> out.println("  outside  " + effect));
         out.println("  revives  tokens, secret ids and leases that were revoked after the snapshot");
         out.println("Into       " + name + " (" + tools.cluster().nodes() + ")");
-    }
-
-    private RestoreJournal journal(Path file) {
-        try {
-            Files.createDirectories(scratch,
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            return new RestoreJournal(file, out);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private Optional<VaultClient> blank(Finding nodes) {
@@ -234,8 +205,8 @@ final class ClusterRestore {
             out.println("▶ Start the other nodes now, without data; each joins by itself.");
         }
         AtomicLong shown = new AtomicLong();
-        new Voters(tools.cluster(), leaders, tools.login()).await(version(snapshot, Login.Intent.GROW), deadline,
-                now -> {
+        new Voters(tools.cluster(), new LeaderFinder(tools.clients()), tools.login())
+                .await(version(snapshot, Login.Intent.GROW), deadline, now -> {
                     if (shown.getAndSet(now) != now) {
                         out.println("  " + now + " of " + voters + " nodes vote");
                     }
@@ -244,13 +215,5 @@ final class ClusterRestore {
 
     private static Optional<String> version(Manifest snapshot, Login.Intent intent) {
         return Optional.ofNullable(snapshot.needs().login().get(intent.toString()));
-    }
-
-    private static void delete(Path file) {
-        try {
-            Files.deleteIfExists(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

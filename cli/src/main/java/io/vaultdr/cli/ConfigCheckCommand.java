@@ -14,6 +14,7 @@ import io.vaultdr.infra.check.Warnings;
 import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.ConfigFile.Loaded;
 import io.vaultdr.infra.config.ConfigMistake;
+import io.vaultdr.infra.config.ValueFormat;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -27,7 +28,6 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** {@code config check}. */
 @Command(
     name = "check",
     header = "Checks the configuration, and says what it needs and costs.",
@@ -45,7 +45,7 @@ final class ConfigCheckCommand extends BaseCommand {
 
     @Override
     public Integer call() {
-        return switch (ConfiguredVault.load(file)) {
+        return switch (load(file)) {
             case Loaded.Bad(List<ConfigMistake> mistakes) -> {
                 list(file + " has " + mistakes.size() + (mistakes.size() == 1 ? " mistake" : " mistakes"), "",
                         mistakes);
@@ -61,7 +61,7 @@ final class ConfigCheckCommand extends BaseCommand {
     private void print(Config config) {
         say(file + " is good");
         config.vaults()
-                .forEach(vault -> say("  " + vault.id() + ": stage " + lowerCase(vault.stage()) + ", home "
+                .forEach(vault -> say("  " + vault.id() + ": stage " + ValueFormat.written(vault.stage()) + ", home "
                         + vault.home().region() + vault.dr().map(dr -> ", DR " + dr.region()).orElse("")));
         config.vaults().forEach(vault -> Warnings.of(vault).forEach(warning -> say("  Warning: " + warning)));
         config.vaults()
@@ -77,7 +77,7 @@ final class ConfigCheckCommand extends BaseCommand {
         list("\nAbout " + dollars(cost.total()) + " a month, without your own servers, storage and data transfer", "",
                 cost.items());
         for (NextStage stage : NextStage.of(config)) {
-            say("\nThe next stage of " + stage.vault() + ": " + lowerCase(stage.next()));
+            say("\nThe next stage of " + stage.vault() + ": " + ValueFormat.written(stage.next()));
             list("  In the configuration:", "  ", stage.keys());
             list("  More permissions, which the stacks give to their roles:", "  ", stage.permissions());
             paths("  More network paths:", "  ", stage.paths());
@@ -115,9 +115,5 @@ final class ConfigCheckCommand extends BaseCommand {
 
     private static String distinct(List<NetworkPath> paths, Function<NetworkPath, String> part) {
         return paths.stream().map(part).distinct().collect(joining(", "));
-    }
-
-    static String lowerCase(Enum<?> value) {
-        return value.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** {@code config leftovers}. */
 @Command(
     name = "leftovers",
     header = "Lists deployed stacks that the configuration no longer needs.",
@@ -61,7 +60,8 @@ final class ConfigLeftoversCommand extends BaseCommand {
 
     @Override
     public Integer call() throws IOException {
-        Config config = AwsAccount.of(ConfiguredVault.read(file));
+        Config read = read(file);
+        Config config = read.inAccount(read.account().orElseGet(() -> AwsAccount.signedIn(read.vaults())));
         List<SynthesisedStack> wanted = synthesised(config);
         Set<String> regions = wanted.stream().map(SynthesisedStack::region).collect(Collectors.toSet());
         List<Deployed> leftOver = Parallel
@@ -79,10 +79,9 @@ final class ConfigLeftoversCommand extends BaseCommand {
     }
 
     private static List<SynthesisedStack> synthesised(Config config) throws IOException {
-        Path zip = Path.of(System.getProperty("vaultdr.root", "."), "functions/target/vault-dr-functions.zip");
         Path assembly = Files.createTempDirectory("vault-dr-leftovers");
         try {
-            return VaultDrApp.synth(config, zip, assembly);
+            return VaultDrApp.synth(config, FUNCTIONS_ZIP, assembly);
         } finally {
             Directories.delete(assembly);
         }

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator.Feature;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
+import io.vaultdr.infra.config.Config.Vault;
+import io.vaultdr.infra.config.ValueFormat;
 import io.vaultdr.runtime.Event;
 
 import org.jspecify.annotations.Nullable;
@@ -31,10 +33,9 @@ final class ControlCommands {
 
     private ControlCommands() {}
 
-    /** What all of them share. */
     abstract static class ControlCommand extends VaultCommand {
         @Parameters(paramLabel = "VAULT", description = VAULT)
-        private String vault = "";
+        String vault = "";
 
         @Option(
             names = "--region",
@@ -50,15 +51,7 @@ final class ControlCommands {
         private @Nullable String function;
 
         @Option(names = "--json", description = "Print the function's answer as JSON, on one line.")
-        private boolean json;
-
-        final String vault() {
-            return vault;
-        }
-
-        final boolean json() {
-            return json;
-        }
+        boolean json;
 
         /** Whether a region was given instead of a configuration. */
         final boolean withoutConfiguration() {
@@ -73,31 +66,26 @@ final class ControlCommands {
                 return new LambdaFunction(function == null ? "vault-dr-" + vault + "-control" : function,
                         String.valueOf(region));
             }
-            ConfiguredVault found = find(vault);
-            if (found.vault().activeActive().isPresent()) {
+            Vault found = find(vault);
+            if (found.activeActive().isPresent()) {
                 return RegionChoice.of(found).function("heal-control");
             }
-            if (!found.vault().probed()) {
-                throw new UsageError(
-                        vault + " has no failover yet: it begins with the stage observe, and this vault is on"
-                                + " the stage " + found.stage() + ". You can use 'status', 'snapshots' and 'restore'"
-                                + " (docs/runbooks/restore-by-hand.md)");
+            if (!found.probed()) {
+                throw new UsageError(vault
+                        + " has no failover yet: it begins with the stage observe, and this vault is on the stage "
+                        + ValueFormat.written(found.stage()) + ". You can use 'status', 'snapshots' and 'restore'"
+                        + " (docs/runbooks/restore-by-hand.md)");
             }
-            return new LambdaFunction(found.config().prefix() + "-" + vault + "-control",
-                    found.vault().drCluster().region());
+            return LambdaFunction.of(found, "control", found.drCluster().region());
         }
 
         /** Asks the function, and shows what it answers. */
-        final int ask(String alias, Map<String, Object> request) {
+        final int ask(String alias, Map<String, Object> request) throws JsonProcessingException {
             LambdaFunction control = function();
             JsonNode answer = control.invoke(alias, Event.json(request), !alias.equals("read"));
-            try {
-                out().print(json ? answer + System.lineSeparator()
-                        : answer.has("message") ? answer.get("message").asText() + System.lineSeparator()
-                        : YAML.writeValueAsString(answer));
-            } catch (JsonProcessingException e) {
-                throw new IllegalStateException("JSON is always YAML too", e);
-            }
+            out().print(json ? answer + System.lineSeparator()
+                    : answer.has("message") ? answer.get("message").asText() + System.lineSeparator()
+                    : YAML.writeValueAsString(answer));
             return switch (answer.path("result").asText()) {
                 case "DONE" -> ExitCode.OK;
                 case "REFUSED" -> ExitCode.NO;
@@ -108,7 +96,6 @@ final class ControlCommands {
         }
     }
 
-    /** {@code status VAULT}. */
     @Command(
         name = "status",
         header = "Shows the state of a vault.",
@@ -122,17 +109,16 @@ final class ControlCommands {
                         + " --payload '{\"source\":\"vault-dr\",\"detail\":{\"action\":\"status\"}}' /dev/stdout"})
     static final class Status extends ControlCommand {
         @Override
-        public Integer call() {
-            if (withoutConfiguration() || find(vault()).vault().probed()
-                    || find(vault()).vault().activeActive().isPresent()) {
+        public Integer call() throws JsonProcessingException {
+            if (withoutConfiguration() || find(vault).probed() || find(vault).activeActive().isPresent()) {
                 return ask("read", Map.of("action", "status"));
             }
-            List<String> snapshots = new ArrayList<>(
-                    List.of("snapshots", vault(), "--limit=5", "--config=" + config()));
-            if (json()) {
+            List<String> snapshots = new ArrayList<>(List.of("snapshots", vault, "--limit=5", "--config=" + config()));
+            if (json) {
                 snapshots.add("--json");
             } else {
-                say(vault() + " is on the stage " + find(vault()).stage() + ". It has snapshots, and no failover.");
+                say(vault + " is on the stage " + ValueFormat.written(find(vault).stage())
+                        + ". It has snapshots, and no failover.");
             }
             return spec().root().commandLine().execute(snapshots.toArray(String[]::new));
         }
@@ -155,27 +141,20 @@ final class ControlCommands {
         private String reason = "";
 
         @Override
-        public Integer call() {
+        public Integer call() throws JsonProcessingException {
             String action = spec().name();
             if (reason.isBlank() && EXPLAINED.contains(action)) {
                 throw new UsageError("--reason is missing: say why, for people who read the incident later");
             }
-            if (!confirmed()) {
-                throw new UsageError("not confirmed; nothing was done");
-            }
             Map<String, Object> request = new TreeMap<>(Map.of("action", action, "by", by, "reason", reason));
-            add(request);
+            prepare(request);
             return ask("operate", request);
         }
 
-        boolean confirmed() {
-            return true;
-        }
-
-        void add(Map<String, Object> request) {}
+        /** Adds what only this command sends, or throws a {@link UsageError} to send nothing. */
+        void prepare(Map<String, Object> request) {}
     }
 
-    /** {@code pause VAULT}. */
     @Command(
         name = "pause",
         header = "Stops automatic failover and healing, for maintenance.",
@@ -183,7 +162,6 @@ final class ControlCommands {
                 + " already open goes on.")
     static final class Pause extends Operation {}
 
-    /** {@code resume VAULT}. */
     @Command(name = "resume", header = "Ends a pause.", description = "A failover can begin again within a minute.")
     static final class Resume extends Operation {}
 
@@ -197,14 +175,13 @@ final class ControlCommands {
         private @Nullable Long incident;
 
         @Override
-        void add(Map<String, Object> request) {
+        void prepare(Map<String, Object> request) {
             if (incident != null) {
                 request.put("epoch", incident);
             }
         }
     }
 
-    /** {@code approve VAULT}. */
     @Command(
         name = "approve",
         header = "Approves a failover or a healing that waits for you.",
@@ -212,14 +189,12 @@ final class ControlCommands {
                 + " would be lost by then.")
     static final class Approve extends Decision {}
 
-    /** {@code reject VAULT}. */
     @Command(
         name = "reject",
         header = "Rejects a failover or a healing that waits for you.",
         description = "Nothing is changed. You are asked again after home has served once, or after askAgainAfter.")
     static final class Reject extends Decision {}
 
-    /** {@code failover VAULT}. */
     @Command(
         name = "failover",
         header = "Fails over to the DR region now.",
@@ -230,13 +205,15 @@ final class ControlCommands {
         private boolean yes;
 
         @Override
-        boolean confirmed() {
-            return yes || confirmed("Clients of " + vault()
-                    + " will use the DR region. Writes since the newest snapshot" + " are lost.", vault(), "--yes");
+        void prepare(Map<String, Object> request) {
+            if (!yes && !confirmed(
+                    "Clients of " + vault + " will use the DR region. Writes since the newest snapshot are lost.",
+                    vault, "--yes")) {
+                throw new UsageError("not confirmed; nothing was done");
+            }
         }
     }
 
-    /** {@code returned VAULT}. */
     @Command(
         name = "returned",
         header = "Records that home serves again, after you moved back.",

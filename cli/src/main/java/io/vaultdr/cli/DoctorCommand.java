@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** {@code doctor VAULT}. */
 @Command(
     name = "doctor",
     header = "Checks everything that a vault's functions need, and prints the fix for what fails.",
@@ -68,8 +67,7 @@ final class DoctorCommand extends VaultCommand {
         if (atOnce < 1 || atOnce > 100) {
             throw new UsageError("--at-once " + atOnce + ": expected 1 to 100");
         }
-        ConfiguredVault found = find(vault);
-        List<FunctionSpec> functions = Functions.all(found.config(), found.vault());
+        List<FunctionSpec> functions = Functions.all(read(config()), find(vault));
         AtomicInteger answered = new AtomicInteger();
         List<Examined> all = Parallel.each(functions, atOnce, function -> {
             Examined examined = examine(function);

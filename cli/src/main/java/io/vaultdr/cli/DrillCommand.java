@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vaultdr.aws.AwsClients;
 import io.vaultdr.drill.DrillReport;
 import io.vaultdr.drill.DrillState;
+import io.vaultdr.infra.config.Config.Vault;
+import io.vaultdr.infra.config.Names;
 import io.vaultdr.model.Failure;
 import io.vaultdr.runtime.Deadline;
 import io.vaultdr.runtime.Json;
@@ -36,7 +38,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** {@code drill VAULT}. */
 @Command(
     name = "drill",
     header = "Practises a failover without moving clients, and measures it.",
@@ -104,15 +105,13 @@ final class DrillCommand extends VaultCommand {
     }
 
     private String stateMachine() {
-        ConfiguredVault found = find(vault);
-        if (found.vault().proving().isEmpty()) {
+        Vault found = find(vault);
+        if (found.proving().isEmpty()) {
             throw new UsageError(vault + ": the stage backup has no drills; they begin with the stage proven. You can"
                     + " restore a snapshot by hand: docs/runbooks/restore-by-hand.md");
         }
-        return found.inAccount()
-                .names()
-                .arn("states", found.vault().drillRegion(),
-                        "stateMachine:" + found.config().prefix() + "-" + vault + "-drill");
+        Names names = AwsAccount.of(found).names();
+        return names.arn("states", found.drillRegion(), "stateMachine:" + names.of("drill"));
     }
 
     private static String region(String arn) {

@@ -24,7 +24,6 @@ import java.security.spec.X509EncodedKeySpec;
 import java.util.Base64;
 import java.util.List;
 
-/** {@code drill verify FILE}. */
 @Command(
     name = "verify",
     header = "Checks the signature of a drill's report.",

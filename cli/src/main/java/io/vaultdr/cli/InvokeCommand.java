@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.vaultdr.infra.config.Config;
+import io.vaultdr.infra.config.ValueFormat;
 import io.vaultdr.infra.function.FunctionSpec;
 import io.vaultdr.infra.function.Functions;
 import io.vaultdr.rehearsal.LocalInvocation;
@@ -25,7 +26,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** {@code invoke FUNCTION}. */
 @Command(
     name = "invoke",
     header = "Runs one function, on this machine or on AWS.",
@@ -82,27 +82,25 @@ final class InvokeCommand extends BaseCommand {
 
     @Override
     public Integer call() throws IOException {
-        Path root = Path.of(System.getProperty("vaultdr.root", "."));
         Path usual = Path.of("vault-dr.yaml");
         Path file = config != null ? config
                 : aws || Files.exists(usual) ? usual
-                : root.resolve("infra-cdk/examples/automatic.yaml");
-        FunctionSpec found = find(ConfiguredVault.read(file), file);
-        JsonNode json = event(root);
+                : ROOT.resolve("infra-cdk/examples/automatic.yaml");
+        FunctionSpec found = function(read(file));
+        JsonNode json = event();
         String by = alias == null ? found.readAlias() : alias;
         if (aws) {
             say(new LambdaFunction(found.name(), found.region()).invoke(by, json, true).toString());
             return ExitCode.OK;
         }
-        return LocalInvocation
-                .run(new LocalInvocation.Options(root, file, root.resolve("functions/target/vault-dr-functions.zip"),
-                        found.name(), json.toString(), found.region(), by), System.out, System.err);
+        return LocalInvocation.run(new LocalInvocation.Options(ROOT, file, FUNCTIONS_ZIP, found.name(), json.toString(),
+                found.region(), by), System.out, System.err);
     }
 
-    private FunctionSpec find(Config read, Path file) {
-        List<Config.Vault> vaults = vault == null ? read.vaults() : List.of(ConfiguredVault.find(file, vault).vault());
+    private FunctionSpec function(Config read) {
+        List<Config.Vault> vaults = vault == null ? read.vaults() : List.of(find(read, vault));
         if (vaults.size() > 1 && !function.equals(Functions.PROBE)) {
-            throw new UsageError(file + " has several vaults: choose one with --vault");
+            throw new UsageError(read.file() + " has several vaults: choose one with --vault");
         }
         List<FunctionSpec> all = vaults.stream().flatMap(it -> Functions.all(read, it).stream()).toList();
         String home = vaults.getFirst().home().region();
@@ -110,13 +108,13 @@ final class InvokeCommand extends BaseCommand {
                 .filter(it -> it.purpose().equals(function) && (region == null || it.region().equals(region)))
                 .min(Comparator.comparing(it -> !it.region().equals(home)))
                 .orElseThrow(() -> new UsageError(function + (region == null ? "" : " in " + region) + ": the stage "
-                        + ConfigCheckCommand.lowerCase(vaults.getFirst().stage()) + " has no such function, expected "
+                        + ValueFormat.written(vaults.getFirst().stage()) + " has no such function, expected "
                         + all.stream().map(FunctionSpec::purpose).distinct().collect(Collectors.joining(", "))
                         + "; choose another vault with --vault and --config"));
     }
 
-    private JsonNode event(Path root) {
-        Path file = event == null ? root.resolve("events/" + function + ".json") : event;
+    private JsonNode event() {
+        Path file = event == null ? ROOT.resolve("events/" + function + ".json") : event;
         if (!Files.isRegularFile(file)) {
             throw new UsageError(file + ": no such file, expected an event as JSON; events/ has one for each function");
         }

@@ -3,6 +3,7 @@ package io.vaultdr.cli;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.model.Failure;
 import io.vaultdr.runtime.Json;
 
@@ -28,10 +29,14 @@ record LambdaFunction(String name, String region) {
      * @param failed whether it threw an error, which the JSON then describes
      */
     record Answer(boolean failed, JsonNode json) {
-        /** The message of the error. */
         String error() {
             return json.path("errorMessage").asText("the function failed without a message");
         }
+    }
+
+    /** A function of a vault, by the end of its name. */
+    static LambdaFunction of(Vault vault, String purpose, String region) {
+        return new LambdaFunction(vault.deployment().prefix() + "-" + vault.id() + "-" + purpose, region);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.vaultdr.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.runtime.Event;
 import io.vaultdr.runtime.Json;
 
@@ -13,15 +14,12 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
 
-/** {@code recover VAULT}. */
 @Command(
     name = "recover",
     header = "Brings an active-active cluster back after it has lost two regions.",
     description = {
-            "Finds the node with the most data, says what may be missing, and asks you. Then all other"
-                    + " nodes are fenced."
-                    + " The survivor saves a copy of its data and serves alone, and the cluster grows to"
-                    + " all its voters.",
+            "Finds the node with the most data, says what may be missing, and asks you. Then all other nodes are fenced."
+                    + " The survivor saves a copy of its data and serves alone, and the cluster grows to all its voters.",
             "",
             "Make sure first that the other regions are down, and not only cut off from you:"
                     + " docs/runbooks/regions.md#no-quorum. If the command is interrupted, run it again."})
@@ -40,8 +38,8 @@ final class RecoverCommand extends VaultCommand {
 
     @Override
     public Integer call() {
-        ConfiguredVault found = find(vault);
-        if (found.vault().activeActive().isEmpty()) {
+        Vault found = find(vault);
+        if (found.activeActive().isEmpty()) {
             throw new UsageError(vault + " isn't active-active. Use 'failover' or 'restore'");
         }
         say("Asking all regions for a leader.");

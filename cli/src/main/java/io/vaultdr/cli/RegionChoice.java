@@ -2,6 +2,7 @@ package io.vaultdr.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.model.Failure;
 import io.vaultdr.runtime.Event;
 
@@ -18,7 +19,7 @@ import java.util.function.Supplier;
  *
  * @param led whether it reaches a leader
  */
-record RegionChoice(ConfiguredVault vault, String region, boolean led) {
+record RegionChoice(Vault vault, String region, boolean led) {
     /** Enough for a cold function that waits for silent nodes. */
     private static final Duration PATIENCE = Duration.ofSeconds(25);
 
@@ -27,8 +28,8 @@ record RegionChoice(ConfiguredVault vault, String region, boolean led) {
      *
      * @throws Failure if none answers
      */
-    static RegionChoice of(ConfiguredVault vault) {
-        List<String> regions = vault.vault().bucketRegions();
+    static RegionChoice of(Vault vault) {
+        List<String> regions = vault.bucketRegions();
         BlockingQueue<Supplier<RegionChoice>> answers = new LinkedBlockingQueue<>();
         regions.forEach(
                 region -> Thread.startVirtualThread(() -> answers.add(new RegionChoice(vault, region, false).ask())));
@@ -66,6 +67,6 @@ record RegionChoice(ConfiguredVault vault, String region, boolean led) {
     }
 
     LambdaFunction function(String purpose) {
-        return new LambdaFunction(vault.config().prefix() + "-" + vault.vault().id() + "-" + purpose, region);
+        return LambdaFunction.of(vault, purpose, region);
     }
 }

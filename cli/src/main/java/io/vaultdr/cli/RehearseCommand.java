@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** {@code rehearse}. */
 @Command(
     name = "rehearse",
     header = "Plays a disaster on this machine, and measures the recovery.",
@@ -77,9 +76,8 @@ final class RehearseCommand extends BaseCommand {
         if (report != null) {
             checkWritable(report);
         }
-        return Rehearse.run(new Rehearse.Options(Path.of(System.getProperty("vaultdr.root", ".")),
-                scenario == null ? Rehearse.scenarios().getFirst() : scenario, fast, Optional.ofNullable(report),
-                Ansi.AUTO.enabled(), Main.class, Optional.ofNullable(server),
+        return Rehearse.run(new Rehearse.Options(ROOT, scenario == null ? Rehearse.scenarios().getFirst() : scenario,
+                fast, Optional.ofNullable(report), Ansi.AUTO.enabled(), Main.class, Optional.ofNullable(server),
                 Optional.ofNullable(delay).map(Duration::ofMillis)), System.out);
     }
 

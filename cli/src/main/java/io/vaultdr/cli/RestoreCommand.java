@@ -8,6 +8,7 @@ import io.vaultdr.aws.S3Bucket;
 import io.vaultdr.aws.S3Proofs;
 import io.vaultdr.failover.VaultState;
 import io.vaultdr.infra.config.Config;
+import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.model.Failure;
 import io.vaultdr.model.Secret;
@@ -32,7 +33,6 @@ import picocli.CommandLine.Parameters;
 
 import software.amazon.awssdk.core.exception.SdkException;
 
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Comparator;
@@ -43,7 +43,6 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** {@code restore}. */
 @Command(
     name = "restore",
     header = "Restores a snapshot into a cluster, or one secret from a snapshot.",
@@ -81,7 +80,6 @@ final class RestoreCommand extends BucketCommand {
     @ArgGroup(validate = false, heading = "%nFor one secret:%n")
     private OneSecret one = new OneSecret();
 
-    /** Options for a whole snapshot. */
     static final class WholeSnapshot {
         @Option(
             names = "--into",
@@ -107,7 +105,6 @@ final class RestoreCommand extends BucketCommand {
         private int minutes = 60;
     }
 
-    /** Options for one secret. */
     static final class OneSecret {
         @Option(names = "--only", paramLabel = "PATH", description = "The secret's path, with its KV engine.")
         private @Nullable String path;
@@ -156,13 +153,12 @@ final class RestoreCommand extends BucketCommand {
         if (whole.confirmed != null && !whole.confirmed.equals(name)) {
             throw new UsageError("--yes-restore-into " + whole.confirmed + ": expected " + name);
         }
-        ConfiguredVault found = find(names.getLast());
-        if (!found.vault().sides().contains(side)) {
+        Vault found = find(names.getLast());
+        if (!found.sides().contains(side)) {
             throw new UsageError(
                     names.getLast() + " has no " + (side == Side.DR ? "DR" : side) + " cluster, expected --into home");
         }
-        return new ClusterRestore(name, tools(found.inAccount(), side),
-                Path.of(System.getProperty("vaultdr.root", "."), ".vault-dr", "restores"), out())
+        return new ClusterRestore(name, tools(AwsAccount.of(found), side), ROOT.resolve(".vault-dr/restores"), out())
                 .restore(names.getFirst(),
                         asked -> whole.confirmed != null || confirmed(
                                 "The snapshot replaces everything in " + asked + ". Later writes are lost.", asked,
@@ -185,8 +181,8 @@ final class RestoreCommand extends BucketCommand {
         if (one.writeBack && token.isEmpty()) {
             throw new UsageError("--write-back: expected a token that may write there, in BAO_TOKEN or VAULT_TOKEN");
         }
-        ConfiguredVault found = find(names.getFirst());
-        Optional<SecretRestore.Recovered> recovered = recover(found.inAccount(), path);
+        Vault found = find(names.getFirst());
+        Optional<SecretRestore.Recovered> recovered = recover(found, path);
         if (recovered.isEmpty()) {
             return ExitCode.NO;
         }
@@ -199,10 +195,11 @@ final class RestoreCommand extends BucketCommand {
     }
 
     /** Lets the function RestoreSecret restore the secret, and reads it; empty if the snapshot doesn't have it. */
-    private Optional<SecretRestore.Recovered> recover(ConfiguredVault vault, String path) {
-        String region = vault.vault().proofRegion();
-        JsonNode answer = new LambdaFunction(vault.names().of("restore-secret"), region).invoke("live",
-                Event.json(Map.of("snapshot", one.snapshot, "path", path, "requestedBy", one.by)), false);
+    private Optional<SecretRestore.Recovered> recover(Vault vault, String path) {
+        String region = vault.proofRegion();
+        JsonNode answer = LambdaFunction.of(vault, "restore-secret", region)
+                .invoke("live", Event.json(Map.of("snapshot", one.snapshot, "path", path, "requestedBy", one.by)),
+                        false);
         String outcome = answer.path("outcome").asText("no outcome");
         if (outcome.equals("NOTHING_THERE")) {
             say(answer.path("detail").asText());
@@ -224,31 +221,31 @@ final class RestoreCommand extends BucketCommand {
         }
     }
 
-    private static VaultClient servingNode(ConfiguredVault vault) {
-        LeaderFinder leaders = new LeaderFinder(clients(vault));
-        return vault.vault()
-                .sides()
-                .stream()
-                .map(vault.vault()::cluster)
-                .map(cluster -> leaders.find(VaultSettingsMaker.cluster(cluster), LOOK))
-                .filter(Finding.Active.class::isInstance)
-                .map(active -> ((Finding.Active) active).node())
-                .findFirst()
-                .orElseThrow(() -> new Failure.Retryable("find the active node of " + vault.vault().id(),
-                        "no node of its clusters is active, or you can't reach it from here",
-                        "Check the network, or use --to FILE"));
+    private static VaultClient servingNode(Vault vault) {
+        for (Side side : vault.sides()) {
+            if (nodes(vault, side) instanceof Finding.Active(var node, _)) {
+                return node;
+            }
+        }
+        throw new Failure.Retryable("find the active node of " + vault.id(),
+                "no node of its clusters is active, or you can't reach it from here",
+                "Check the network, or use --to FILE");
     }
 
-    private static VaultClients clients(ConfiguredVault vault) {
-        VaultSettings.Cluster home = VaultSettingsMaker.cluster(vault.vault().home());
-        return new HttpVaultClients(cluster -> cluster.equals(home) || vault.vault().activeActive().isPresent()
-                ? vault.vault().home().ca()
-                : vault.vault().dr().flatMap(Config.Cluster::ca), HttpVaultClients.Limits.DEFAULT);
+    private static Finding nodes(Vault vault, Side side) {
+        return new LeaderFinder(clients(vault)).find(VaultSettingsMaker.cluster(vault.cluster(side)), LOOK);
     }
 
-    private ClusterRestore.Tools tools(ConfiguredVault vault, Side side) {
-        VaultSettings settings = vault.settings();
-        VaultSettings.Cluster target = VaultSettingsMaker.cluster(vault.vault().cluster(side));
+    private static VaultClients clients(Vault vault) {
+        VaultSettings.Cluster home = VaultSettingsMaker.cluster(vault.home());
+        return new HttpVaultClients(cluster -> cluster.equals(home) || vault.activeActive().isPresent()
+                ? vault.home().ca()
+                : vault.dr().flatMap(Config.Cluster::ca), HttpVaultClients.Limits.DEFAULT);
+    }
+
+    private ClusterRestore.Tools tools(Vault vault, Side side) {
+        VaultSettings settings = VaultSettingsMaker.settings(vault, "");
+        VaultSettings.Cluster target = VaultSettingsMaker.cluster(vault.cluster(side));
         AwsClients aws = AwsAccount.clients();
         Clock clock = Clock.systemUTC();
         Adapters adapters = new Adapters(target.region(), settings, aws);
@@ -278,16 +275,12 @@ final class RestoreCommand extends BucketCommand {
     }
 
     /** Nodes with data in other regions would be a second cluster beside the restored one. */
-    private static List<String> otherRegions(ConfiguredVault vault, Side into) {
-        LeaderFinder leaders = new LeaderFinder(clients(vault));
-        return vault.vault()
-                .sides()
+    private static List<String> otherRegions(Vault vault, Side into) {
+        return vault.sides()
                 .stream()
-                .filter(side -> side != into)
-                .map(vault.vault()::cluster)
-                .filter(region -> !(leaders.find(VaultSettingsMaker.cluster(region),
-                        LOOK) instanceof Finding.NoneActive none && none.silent()))
-                .map(region -> "Nodes in " + region.region()
+                .filter(side -> side != into
+                        && !(nodes(vault, side) instanceof Finding.NoneActive none && none.silent()))
+                .map(side -> "Nodes in " + vault.cluster(side).region()
                         + " still run. See docs/runbooks/regions.md#restore-a-snapshot.")
                 .toList();
     }

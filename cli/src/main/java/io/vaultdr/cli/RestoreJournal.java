@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -28,12 +29,18 @@ final class RestoreJournal implements Journal {
         this.file = file;
         this.out = out;
         try {
+            Files.createDirectories(file.getParent(),
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        try {
             remembered = Files.exists(file)
                     ? Json.MAPPER.readValue(Files.readString(file), new TypeReference<TreeMap<String, String>>() {})
                     : new TreeMap<>();
         } catch (IOException e) {
-            throw new UsageError(file
-                    + " can't be read, expected the journal of an earlier restore; move it away to begin" + " again");
+            throw new UsageError(
+                    file + " can't be read, expected the journal of an earlier restore; move it away to begin again");
         }
     }
 

@@ -2,11 +2,13 @@ package io.vaultdr.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.runtime.Event;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -14,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** {@code retention VAULT}. */
 @Command(
     name = "retention",
     header = "Shows which snapshots will be deleted, and why.",
@@ -42,29 +43,36 @@ final class RetentionCommand extends VaultCommand {
     @Option(names = "--now", description = "Delete now, instead of within the hour.")
     private boolean now;
 
-    @Option(names = "--region", paramLabel = "REGION", converter = RegionName.class, description = REGION)
-    private @Nullable String region;
+    @Mixin
+    private Deployed retention = new Deployed();
 
-    @Option(names = "--json", description = "Print the function's answer as JSON, on one line.")
-    private boolean json;
+    /** The deployed function, with the options that both commands have. */
+    static final class Deployed {
+        @Option(
+            names = "--region",
+            paramLabel = "REGION",
+            converter = RegionName.class,
+            description = "Where the function runs. Default: the home region. A copy in another account has a function of"
+                    + " its own: give its region, and set AWS_PROFILE to that account.")
+        private @Nullable String region;
 
-    private static final String REGION = "Where the function runs. Default: the home region. A copy in another account has"
-            + " a function of its own: give its region, and set AWS_PROFILE to that account.";
+        @Option(names = "--json", description = "Print the function's answer as JSON, on one line.")
+        private boolean json;
 
-    private static JsonNode ask(ConfiguredVault vault, @Nullable String region, Map<String, ?> request,
-            boolean changes) {
-        return new LambdaFunction(vault.config().prefix() + "-" + vault.vault().id() + "-retention",
-                region == null ? vault.vault().home().region() : region).invoke("live", Event.json(request), changes);
+        JsonNode ask(Vault vault, Map<String, ?> request, boolean changes) {
+            return LambdaFunction.of(vault, "retention", region == null ? vault.home().region() : region)
+                    .invoke("live", Event.json(request), changes);
+        }
     }
 
     @Override
     public Integer call() {
-        ConfiguredVault found = find(vault);
+        Vault found = find(vault);
         if (dryRun == now) {
             throw new UsageError("expected --dry-run, which deletes nothing, or --now, which deletes");
         }
-        JsonNode answer = ask(found, region, Map.of("dryRun", dryRun), !dryRun);
-        if (json) {
+        JsonNode answer = retention.ask(found, Map.of("dryRun", dryRun), !dryRun);
+        if (retention.json) {
             say(answer.toString());
         } else {
             print(answer);
@@ -101,7 +109,6 @@ final class RetentionCommand extends VaultCommand {
         answer.path("problems").forEach(problem -> say("  " + problem.asText()));
     }
 
-    /** {@code retention accept VAULT}. */
     @Command(
         name = "accept",
         header = "Accepts that snapshots have less data, and deletes old ones again.",
@@ -122,20 +129,17 @@ final class RetentionCommand extends VaultCommand {
         @Option(names = "--reason", paramLabel = "TEXT", description = "Why there is less data.")
         private String reason = "";
 
-        @Option(names = "--region", paramLabel = "REGION", converter = RegionName.class, description = REGION)
-        private @Nullable String region;
-
-        @Option(names = "--json", description = "Print the function's answer as JSON, on one line.")
-        private boolean json;
+        @Mixin
+        private Deployed retention = new Deployed();
 
         @Override
         public Integer call() {
             if (reason.isBlank() || by.isBlank()) {
                 throw new UsageError("expected --reason and --by: who accepts it, and why");
             }
-            JsonNode answer = ask(find(vault), region, Map.of("accept", Map.of("by", by, "reason", reason)), true);
+            JsonNode answer = retention.ask(find(vault), Map.of("accept", Map.of("by", by, "reason", reason)), true);
             boolean accepted = answer.path("result").asText().equals("ACCEPTED");
-            say(json ? answer.toString()
+            say(retention.json ? answer.toString()
                     : accepted ? "Accepted. The next run deletes again."
                     : "Nothing is frozen; nothing was done.");
             return accepted ? ExitCode.OK : ExitCode.NO;

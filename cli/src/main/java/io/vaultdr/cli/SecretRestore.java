@@ -1,6 +1,5 @@
 package io.vaultdr.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.vaultdr.model.Failure;
@@ -67,7 +66,7 @@ record SecretRestore(PrintWriter out) {
     /** Writes all versions to a new file with mode 600; {@code -} is standard output. */
     int toFile(Recovered secret, String file) {
         try {
-            String json = Json.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(secret.all());
+            String json = secret.all().toPrettyString();
             if (file.equals("-")) {
                 out.print(json);
                 return ExitCode.OK;
@@ -75,8 +74,6 @@ record SecretRestore(PrintWriter out) {
             Path path = Files.createFile(Path.of(file),
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             Files.writeString(path, json, StandardCharsets.UTF_8);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("JSON that was read can be written", e);
         } catch (FileAlreadyExistsException e) {
             throw new UsageError(file + " already exists, expected a new file with --to");
         } catch (IOException e) {

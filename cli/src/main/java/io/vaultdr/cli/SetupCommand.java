@@ -1,6 +1,8 @@
 package io.vaultdr.cli;
 
 import io.vaultdr.infra.config.Config;
+import io.vaultdr.infra.config.Config.Vault;
+import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.infra.setup.SetupScript;
 
 import picocli.CommandLine.Command;
@@ -8,7 +10,6 @@ import picocli.CommandLine.Parameters;
 
 import java.util.List;
 
-/** {@code setup VAULT}. */
 @Command(
     name = "setup",
     header = "Prints the script that prepares your cluster.",
@@ -19,19 +20,16 @@ import java.util.List;
             "",
             "vault-dr setup payments > setup.sh"})
 final class SetupCommand extends VaultCommand {
-    /** The script names an account only where the configuration has to have one. */
-    private static final String ANY_ACCOUNT = "000000000000";
-
     @Parameters(paramLabel = "VAULT", description = VAULT)
     private String name = "";
 
     @Override
     public Integer call() {
-        ConfiguredVault found = find(name);
-        ConfiguredVault vault = new ConfiguredVault(found.config().inAccount(ANY_ACCOUNT), found.vault());
-        out().print(
-                SetupScript.of(vault.settings(), vault.vault().proving().map(Config.Prove::recover).orElse(List.of()),
-                        vault.vault().breakGlass(), vault.names()::roleArn));
+        // The script names an account only where the configuration has to have one.
+        Vault vault = find(name).inAccount(Config.ANY_ACCOUNT);
+        out().print(SetupScript.of(VaultSettingsMaker.settings(vault, ""),
+                vault.proving().map(Config.Prove::recover).orElse(List.of()), vault.breakGlass(),
+                vault.names()::roleArn));
         return ExitCode.OK;
     }
 }

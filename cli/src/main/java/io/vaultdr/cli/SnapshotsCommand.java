@@ -2,21 +2,23 @@ package io.vaultdr.cli;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 
+import io.vaultdr.aws.Adapters;
 import io.vaultdr.aws.AwsClients;
 import io.vaultdr.aws.S3ObjectVersions;
+import io.vaultdr.infra.config.Config.Vault;
+import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.model.Epoch;
 import io.vaultdr.model.Failure;
-import io.vaultdr.runtime.Deadline;
-import io.vaultdr.runtime.Json;
-import io.vaultdr.runtime.VaultSettings;
-import io.vaultdr.aws.Adapters;
 import io.vaultdr.retention.Inventory.Snapshot;
-import io.vaultdr.snapshot.Manifest;
 import io.vaultdr.retention.ObjectVersions;
-import io.vaultdr.snapshot.Proof;
 import io.vaultdr.retention.Retention.Decision;
 import io.vaultdr.retention.RetentionRun;
 import io.vaultdr.retention.ShrinkGuard;
+import io.vaultdr.runtime.Deadline;
+import io.vaultdr.runtime.Json;
+import io.vaultdr.runtime.VaultSettings;
+import io.vaultdr.snapshot.Manifest;
+import io.vaultdr.snapshot.Proof;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,7 +43,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** {@code snapshots VAULT}. */
 @Command(
     name = "snapshots",
     header = "Lists a vault's snapshots, and whether they were proven.",
@@ -136,15 +137,15 @@ final class SnapshotsCommand extends BucketCommand {
         if (limit < 0) {
             throw new UsageError("--limit " + limit + ": expected 0 (all) or more");
         }
-        ConfiguredVault found = find(vault).inAccount();
-        VaultSettings settings = found.settings();
+        Vault found = AwsAccount.of(find(vault));
+        VaultSettings settings = VaultSettingsMaker.settings(found, "");
         AwsClients own = AwsAccount.clients();
         Clock clock = Clock.systemUTC();
-        Adapters adapters = new Adapters(found.vault().home().region(), settings, own);
+        Adapters adapters = new Adapters(found.home().region(), settings, own);
         List<String> silent = new ArrayList<>();
         List<RetentionRun.Plan> plans = buckets(settings, own, silent).stream()
                 .map(buckets -> new RetentionRun(_ -> false, adapters::serving, adapters.proven(),
-                        found.vault().snapshots().keep(), buckets, measures -> {})
+                        found.snapshots().keep(), buckets, measures -> {})
                         .plan(new Deadline(clock, clock.instant().plus(TIMEOUT))))
                 .toList();
         TreeMap<String, Row> all = new TreeMap<>(Comparator.reverseOrder());

@@ -4,6 +4,7 @@ import io.vaultdr.aws.AwsClients;
 import io.vaultdr.aws.S3Archives;
 import io.vaultdr.aws.S3Archives.State;
 import io.vaultdr.aws.S3ObjectVersions;
+import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.model.Failure;
 import io.vaultdr.runtime.Deadline;
 import io.vaultdr.runtime.VaultSettings;
@@ -20,7 +21,6 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 
-/** {@code snapshots thaw ID}. */
 @Command(
     name = "thaw",
     header = "Brings a snapshot back from S3 Glacier.",
@@ -97,7 +97,8 @@ final class SnapshotsThawCommand extends BucketCommand {
             throw new UsageError("'" + id + "': expected a snapshot's id such as payments-20261123T170000Z");
         }
         // An id begins with its vault's name.
-        VaultSettings settings = find(id.substring(0, id.lastIndexOf('-'))).inAccount().settings();
+        VaultSettings settings = VaultSettingsMaker.settings(AwsAccount.of(find(id.substring(0, id.lastIndexOf('-')))),
+                "");
         VaultSettings.Bucket bucket = bucket(settings);
         AwsClients clients = clients(bucket, settings, AwsAccount.clients());
         Optional<Manifest> manifest = new S3ObjectVersions(clients, bucket, settings.vault()).manifest(id);

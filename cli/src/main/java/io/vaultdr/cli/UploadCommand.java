@@ -2,6 +2,7 @@ package io.vaultdr.cli;
 
 import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Artifact;
+import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.Names;
 import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.model.Failure;
@@ -22,7 +23,6 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/** {@code upload VAULT FILE}. */
 @Command(
     name = "upload",
     header = "Uploads the server that proves snapshots, or a plugin.",
@@ -52,7 +52,7 @@ final class UploadCommand extends BucketCommand {
 
     @Override
     public Integer call() throws IOException, NoSuchAlgorithmException {
-        ConfiguredVault found = find(vault);
+        Vault found = find(vault);
         if (!Files.isRegularFile(file)) {
             throw new UsageError(file + ": no such file, expected a release of OpenBao or Vault for Linux on arm64");
         }
@@ -61,8 +61,8 @@ final class UploadCommand extends BucketCommand {
             GoBinary program = GoBinary.unpack(file, unpacked)
                     .orElseThrow(() -> new UsageError(file + " holds no program for Linux, expected a release as you"
                             + " download it (zip or tar.gz), or the program in it"));
-            String setting = setting(program, found.vault().edition());
-            print(program, setting, upload(found.inAccount(), program, unpacked));
+            String setting = setting(program, found.edition());
+            print(program, setting, upload(AwsAccount.of(found), program, unpacked), found.made());
         } finally {
             Files.delete(unpacked);
         }
@@ -72,8 +72,8 @@ final class UploadCommand extends BucketCommand {
     /** The configuration's key for such a program. */
     private String setting(GoBinary program, Edition edition) {
         if (program.machine() != GoBinary.ARM64) {
-            throw new UsageError(file
-                    + " is for another processor, expected arm64; such a release has linux_arm64 in its" + " name");
+            throw new UsageError(
+                    file + " is for another processor, expected arm64; such a release has linux_arm64 in its name");
         }
         boolean openbao = program.source().matches(OPENBAO + "(/v\\d+)?");
         if (openbao || program.source().equals(VAULT_SOURCE)) {
@@ -95,9 +95,9 @@ final class UploadCommand extends BucketCommand {
     }
 
     /** Uploads the program, and returns its key in the bucket. */
-    private String upload(ConfiguredVault home, GoBinary program, Path unpacked) {
-        Config.Vault there = home.vault().there();
-        Names names = VaultSettingsMaker.names(home.config(), there);
+    private String upload(Vault home, GoBinary program, Path unpacked) {
+        Vault there = home.there();
+        Names names = there.names();
         String region = there.proofRegion();
         VaultSettings.Bucket bucket = new VaultSettings.Bucket(region,
                 there.prove().map(Config.Prove::server).flatMap(Artifact::bucket).orElse(names.servers(region)),
@@ -108,7 +108,7 @@ final class UploadCommand extends BucketCommand {
         String place = "s3://" + bucket.name() + "/" + key;
         String checksum = Base64.getEncoder().encodeToString(HexFormat.of().parseHex(program.sha256()));
         try {
-            clients(bucket, home.settings(), AwsAccount.clients()).s3(bucket)
+            clients(bucket, VaultSettingsMaker.settings(home, ""), AwsAccount.clients()).s3(bucket)
                     .putObject(put -> put.bucket(bucket.name()).key(key).checksumSHA256(checksum), unpacked);
         } catch (NoSuchBucketException e) {
             throw new Failure.Terminal("upload to " + place, "there is no such bucket",
@@ -123,13 +123,13 @@ final class UploadCommand extends BucketCommand {
         return key;
     }
 
-    private void print(GoBinary program, String setting, String key) {
+    private void print(GoBinary program, String setting, String key, boolean made) {
         String artifact = "key: " + key + ", sha256: " + program.sha256();
         if (setting.equals("plugins")) {
             artifact = plugin + ": { " + artifact + " }";
         }
         out().printf("%nunder vaults.%s.prove:%n%n  %s: { %s }%n", vault, setting, artifact);
-        if (find(vault).vault().made()) {
+        if (made) {
             boolean server = setting.equals("server");
             out().printf("%nunder vaults.%s.cluster%s:%n%n  %s: { %s%s }%n", vault, server ? "" : ".server", setting,
                     server ? "version: " + program.version().orElse("VERSION") + ", " : "", artifact);

@@ -1,5 +1,7 @@
 package io.vaultdr.cli;
 
+import io.vaultdr.infra.config.Config.Vault;
+
 import picocli.CommandLine.Option;
 
 import java.nio.file.Path;
@@ -22,11 +24,11 @@ abstract class VaultCommand extends BaseCommand {
      * @param name blank where none was typed: a command with subcommands can't require it
      * @throws UsageError when the configuration has mistakes or no such vault
      */
-    final ConfiguredVault find(String name) {
+    final Vault find(String name) {
         if (name.isBlank()) {
             throw new UsageError(
                     "VAULT is missing, expected a vault's name; see vault-dr " + spec().name() + " --help");
         }
-        return ConfiguredVault.find(config, name);
+        return find(read(config), name);
     }
 }

@@ -7,13 +7,11 @@ import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.ConfigFile;
 import io.vaultdr.infra.config.ConfigFile.Loaded;
 import io.vaultdr.infra.config.ConfigMistake;
-import io.vaultdr.infra.config.Names;
-import io.vaultdr.infra.config.VaultSettingsMaker;
+import io.vaultdr.infra.construct.VaultDrStack.Synthesis;
 import io.vaultdr.infra.stack.BackupStack;
 import io.vaultdr.infra.stack.DrillStack;
 import io.vaultdr.infra.stack.FailoverStack;
 import io.vaultdr.infra.stack.ProofStack;
-import io.vaultdr.infra.stack.TrafficFlagStack;
 import io.vaultdr.infra.stack.TrafficStack;
 import io.vaultdr.infra.stack.VantageStack;
 import io.vaultdr.infra.stack.WatchStack;
@@ -29,11 +27,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /** The CDK app: makes all stacks of one configuration, each for one region. */
 public final class VaultDrApp {
-    private static final Path FUNCTIONS = Path.of("../functions/target/vault-dr-functions.zip");
     private static final Map<String, Object> FLAGS = Map.of("@aws-cdk/aws-lambda:recognizeLayerVersion", true,
             "@aws-cdk/aws-lambda:recognizeVersionProps", true, "@aws-cdk/core:checkSecretUsage", true,
             "@aws-cdk/core:stackRelativeExports", true);
@@ -80,45 +78,30 @@ public final class VaultDrApp {
             throw new IllegalArgumentException(
                     zip + ": not there, expected the functions' zip; build it with mvn package");
         }
+        Synthesis synthesis = new Synthesis(app, config, zip);
         List<Stack> stacks = new ArrayList<>();
-        config.vaults().forEach(vault -> stacks.addAll(stacks(app, config, vault, zip)));
+        config.vaults().forEach(vault -> stacks.addAll(stacks(synthesis, vault)));
         if (!config.probedVaults().isEmpty()) {
-            for (String region : config.vantages().keySet()) {
-                stacks.add(new VantageStack(app, config.prefix() + "-vantage-" + region, config, region, zip));
-            }
+            config.vantages().keySet().forEach(region -> stacks.add(new VantageStack(synthesis, region)));
         }
         return stacks;
     }
 
-    private static List<Stack> stacks(App app, Config config, Vault vault, Path zip) {
-        Names names = VaultSettingsMaker.names(config, vault);
+    private static List<Stack> stacks(Synthesis synthesis, Vault vault) {
         List<Stack> stacks = new ArrayList<>();
-        for (String region : vault.backupRegions()) {
-            stacks.add(new BackupStack(app, names.of("backup-" + region), config, vault, region, zip));
-        }
-        stacks.addAll(MadeClusters.stacks(app, config, vault, zip, List.copyOf(stacks)));
-        Vault there = vault.there();
-        if (there.inCopyAccount()) {
-            String region = vault.proofRegion();
-            stacks.add(new BackupStack(app, names.of("copy-" + region), config, there, region, zip));
+        vault.backupRegions().forEach(region -> stacks.add(new BackupStack(synthesis, vault, region)));
+        stacks.addAll(MadeClusters.stacks(synthesis, vault, List.copyOf(stacks)));
+        if (vault.copyAccount().isPresent()) {
+            stacks.add(new BackupStack(synthesis, vault.there(), vault.proofRegion()));
         }
         if (vault.proving().isPresent()) {
-            stacks.add(new ProofStack(app, names.of("proof"), config, there, zip));
-            stacks.add(new DrillStack(app, names.of("drill"), config, vault, zip));
+            stacks.add(new ProofStack(synthesis, vault.there()));
+            stacks.add(new DrillStack(synthesis, vault));
         }
-        stacks.add(new WatchStack(app, names.of("watch"), config, vault));
+        stacks.add(new WatchStack(synthesis, vault));
         if (vault.probed()) {
-            stacks.add(new FailoverStack(app, names.of("failover"), config, vault, zip));
-            if (vault.traffic().isPresent()) {
-                Stack traffic = new TrafficStack(app, names.of("traffic"), config, vault);
-                stacks.add(traffic);
-                config.witness(vault).ifPresent(region -> {
-                    TrafficFlagStack flag = new TrafficFlagStack(app, names.of("traffic-" + region), config, vault,
-                            region);
-                    flag.before(traffic);
-                    stacks.add(flag);
-                });
-            }
+            stacks.add(new FailoverStack(synthesis, vault));
+            vault.traffic().ifPresent(_ -> stacks.addAll(TrafficStack.stacks(synthesis, vault)));
         }
         return stacks;
     }
@@ -129,18 +112,18 @@ public final class VaultDrApp {
      */
     public static void main(String[] arguments) {
         App app = new App(AppProps.builder().analyticsReporting(false).postCliContext(FLAGS).build());
-        Path file = Path.of(Optional.ofNullable(app.getNode().tryGetContext("config"))
-                .map(Object::toString)
-                .orElse("vault-dr.yaml"));
-        Path zip = Optional.ofNullable(app.getNode().tryGetContext("functions"))
-                .map(context -> Path.of(context.toString()))
-                .orElse(FUNCTIONS);
+        Path file = Path.of(context(app, "config", "vault-dr.yaml"));
+        Path zip = Path.of(context(app, "functions", "../functions/target/vault-dr-functions.zip"));
         try {
             synth(app, file, zip);
         } catch (IOException e) {
             System.err.println(e.getMessage() + "; -c config=FILE names another");
             System.exit(1);
         }
+    }
+
+    private static String context(App app, String key, String usual) {
+        return Objects.toString(app.getNode().tryGetContext(key), usual);
     }
 
     private static void synth(App app, Path file, Path zip) throws IOException {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.vaultdr.infra.config.Config;
+import io.vaultdr.infra.construct.VaultDrStack.Synthesis;
 import io.vaultdr.infra.stack.VantageStack;
 
 import org.junit.jupiter.api.Test;
@@ -70,7 +71,7 @@ class GrowthTest {
         List<VantageStack> vantages = config.vantages()
                 .keySet()
                 .stream()
-                .map(region -> new VantageStack(app, "vantage-" + region, config, region, Examples.zip(directory)))
+                .map(region -> new VantageStack(new Synthesis(app, config, Examples.zip(directory)), region))
                 .toList();
         app.synth();
 

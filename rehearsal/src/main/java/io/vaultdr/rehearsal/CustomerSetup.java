@@ -39,9 +39,9 @@ public final class CustomerSetup {
         Path scratch = context.scratch();
         Config.Vault vault = config.vault(VaultConfig.VAULT).orElseThrow();
         Path script = Files.writeString(scratch.resolve("setup.sh"),
-                SetupScript.of(VaultSettingsMaker.settings(config, vault, "none"),
+                SetupScript.of(VaultSettingsMaker.settings(vault, "none"),
                         vault.proving().map(Config.Prove::recover).orElse(List.of()), vault.breakGlass(),
-                        VaultSettingsMaker.names(config, vault)::roleArn));
+                        vault.names()::roleArn));
         Path output = scratch.resolve("setup.log");
         var shell = Operator.signedIn(new ProcessBuilder("/bin/sh", script.toString()), context.aws().endpoint())
                 .redirectErrorStream(true)

@@ -5,7 +5,6 @@ import io.vaultdr.infra.config.Config.Artifact;
 import io.vaultdr.infra.config.Config.Prove;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.Names;
-import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.model.VaultId;
 import io.vaultdr.runtime.ProofSettings;
 
@@ -32,7 +31,7 @@ public record CopyAccount(VaultId vault, String account, List<String> needs) {
     }
 
     private static CopyAccount of(Config config, Vault there) {
-        Names names = VaultSettingsMaker.names(config, there);
+        Names names = there.names();
         String account = names.account();
         String region = there.proofRegion();
         List<String> needs = new ArrayList<>();

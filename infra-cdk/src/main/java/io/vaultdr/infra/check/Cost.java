@@ -11,7 +11,6 @@ import io.vaultdr.infra.config.Config.Traffic.Flag;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.function.FunctionSpec;
 import io.vaultdr.infra.function.Functions;
-import io.vaultdr.infra.function.ProbeFunction;
 import io.vaultdr.model.Side;
 import io.vaultdr.model.Slots;
 
@@ -20,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.stream.Stream;
 
 /**
@@ -55,16 +53,12 @@ public record Cost(List<Item> items) {
     public static Cost of(Config config) {
         Items shared = new Items(Optional.empty(), new ArrayList<>());
         if (!config.probedVaults().isEmpty()) {
-            List<FunctionSpec> probes = config.vantages()
-                    .keySet()
-                    .stream()
-                    .<FunctionSpec>map(region -> new ProbeFunction(config.inAccount("000000000000"), region))
-                    .toList();
+            List<FunctionSpec> probes = Functions.probes(config);
             functions(probes, shared);
             // Each has a queue with an alarm.
             shared.product("alarms", "%d x %.2f", alarms(probes) + probes.size(), ALARM);
         }
-        config.vaults().forEach(vault -> vault(config, vault, new Items(Optional.of(vault.id().value()), shared.all)));
+        config.vaults().forEach(vault -> vault(vault, new Items(Optional.of(vault.id().value()), shared.all)));
         network(config, shared);
         return new Cost(List.copyOf(shared.all));
     }
@@ -109,11 +103,8 @@ public record Cost(List<Item> items) {
         return functions.stream().mapToInt(FunctionSpec::alarmCount).sum();
     }
 
-    private static void vault(Config config, Vault vault, Items items) {
-        List<FunctionSpec> functions = Functions.all(config, vault)
-                .stream()
-                .filter(it -> !it.purpose().equals(Functions.PROBE))
-                .toList();
+    private static void vault(Vault vault, Items items) {
+        List<FunctionSpec> functions = Functions.of(vault);
         int regions = vault.bucketRegions().size();
         int keys = regions;
         int metrics = regions * 6 + (vault.probed() ? 2 : 1) * 7;
@@ -161,7 +152,7 @@ public record Cost(List<Item> items) {
         }
         made.forEach(side -> servers(vault, side, vault.servers().orElseThrow(), items));
         if (vault.probed()) {
-            failover(config, vault, items);
+            failover(vault, items);
         }
     }
 
@@ -176,11 +167,11 @@ public record Cost(List<Item> items) {
         int paid = side == Side.DR && servers.capacityReservation()
                 ? vault.reservedPerZone() * vault.drCluster().made().orElseThrow().zones()
                 : running;
-        OptionalDouble hour = InstancePrice.ofHour(servers.instanceType());
+        Optional<Double> hour = InstancePrice.ofHour(servers.instanceType());
         if (hour.isPresent()) {
             items.add((paid > running ? "instances, reserved, in " : "instances in ") + where,
-                    paid * MONTH.toHours() * hour.getAsDouble(), "%d " + servers.instanceType() + " x %d h x %.5f",
-                    paid, MONTH.toHours(), hour.getAsDouble());
+                    paid * MONTH.toHours() * hour.get(), "%d " + servers.instanceType() + " x %d h x %.5f", paid,
+                    MONTH.toHours(), hour.get());
         } else {
             items.add("instances in " + where + ", not counted", 0,
                     "%d " + servers.instanceType() + ", whose price isn't known here", paid);
@@ -190,8 +181,8 @@ public record Cost(List<Item> items) {
                 MONTH.toHours());
     }
 
-    private static void failover(Config config, Vault vault, Items items) {
-        int vantages = config.vantages().size();
+    private static void failover(Vault vault, Items items) {
+        int vantages = vault.vantages().size();
         double slots = (double) MONTH.toSeconds() / Slots.DEFAULT_LENGTH.toSeconds();
         items.add("probes' metrics", vantages * (METRIC + slots * 0.01 / 1_000),
                 "%d regions x (%.2f + %.0f calls x 0.01/1000)", vantages, METRIC, slots);
@@ -202,7 +193,7 @@ public record Cost(List<Item> items) {
                 MONTH.toMinutes());
         vault.traffic().ifPresent(traffic -> {
             boolean metric = traffic.flag() == Flag.METRIC;
-            int flags = config.witness(vault).isPresent() ? 2 : 1;
+            int flags = vault.witness().isPresent() ? 2 : 1;
             // A check of an endpoint, by HTTPS and every ten seconds; those of alarms and the calculated one are plain.
             double check = metric ? 0.50 : 0.50 + 1.00 + 1.00;
             items.add("health checks", flags * check + 0.50, "%d flags x %.2f + 0.50", flags, check);

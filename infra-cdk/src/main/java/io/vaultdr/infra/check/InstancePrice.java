@@ -2,7 +2,6 @@ package io.vaultdr.infra.check;
 
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -25,25 +24,21 @@ final class InstancePrice {
     private InstancePrice() {}
 
     /** The price of an hour in USD; empty for a type that isn't known here. */
-    static OptionalDouble ofHour(String instanceType) {
+    static Optional<Double> ofHour(String instanceType) {
         Matcher type = TYPE.matcher(instanceType);
-        if (!type.matches()) {
-            return OptionalDouble.empty();
-        }
-        Optional<Double> large = Optional.ofNullable(LARGE.get(type.group(1)));
-        Optional<Double> size = Optional.ofNullable(SIZES.get(type.group(3)));
-        double times = type.group(2) == null ? 1 : Double.parseDouble(type.group(2));
-        return large.isEmpty() || size.isEmpty()
-                ? OptionalDouble.empty()
-                : OptionalDouble.of(large.get() * size.get() * times);
+        return type.matches() && SIZES.containsKey(type.group(3))
+                ? Optional.ofNullable(LARGE.get(type.group(1))).map(large -> large * size(type))
+                : Optional.empty();
     }
 
     /** How many processors it has; two for a type that isn't known here. */
     static int processors(String instanceType) {
         Matcher type = TYPE.matcher(instanceType);
-        return type.matches()
-                ? (int) Math.ceil(2 * SIZES.getOrDefault(type.group(3), 1.0)
-                        * (type.group(2) == null ? 1 : Double.parseDouble(type.group(2))))
-                : 2;
+        return type.matches() ? (int) Math.ceil(2 * size(type)) : 2;
+    }
+
+    /** The size as a multiple of {@code large}. */
+    private static double size(Matcher type) {
+        return SIZES.getOrDefault(type.group(3), 1.0) * (type.group(2) == null ? 1 : Double.parseDouble(type.group(2)));
     }
 }

@@ -92,10 +92,9 @@ public final class NetworkPaths {
         Cluster cluster = vault.cluster(side);
         Source source = new Source(Names.group(config.prefix(), vault.id(), side) + " (nodes)", cluster.region(),
                 cluster.network().vpc());
-        MadeClusters.services(config.inAccount("000000000000"), vault, side)
-                .forEach(service -> service(source, service));
+        MadeClusters.services(vault.inAccount(Config.ANY_ACCOUNT), side).forEach(service -> service(source, service));
         for (Cidr range : vault.peerRanges(cluster)) {
-            add(source, range.toString(), cluster.address().getPort(), "and ports " + MadeClusters.raftPorts()
+            add(source, range.toString(), cluster.address().getPort(), "and ports " + MadeClusters.RAFT_PORTS
                     + " for Raft: peering or a transit gateway, not through the third region");
         }
         for (Destination to : cluster.made().orElseThrow().reaches()) {

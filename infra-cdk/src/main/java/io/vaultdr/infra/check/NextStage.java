@@ -9,11 +9,9 @@ import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.ValueFormat;
 import io.vaultdr.model.VaultId;
 import io.vaultdr.runtime.VaultSettings.Stage;
-import io.vaultdr.runtime.VaultSettings.Vantage;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -39,7 +37,7 @@ public record NextStage(VaultId vault, Stage now, Stage next, List<String> keys,
     private static NextStage of(Config config, Vault vault, Stage next) {
         List<String> keys = new ArrayList<>();
         String at = "vaults." + vault.id() + ".";
-        keys.add(at + "stage: " + next.name().toLowerCase(Locale.ROOT));
+        keys.add(at + "stage: " + ValueFormat.written(next));
         if (vault.activeActive().isPresent() && next != Stage.PROVEN) {
             // The same functions run on every stage. It only decides what they may do.
             return new NextStage(vault.id(), vault.stage(), next, keys, List.of(), List.of(), List.of());
@@ -67,11 +65,7 @@ public record NextStage(VaultId vault, Stage now, Stage next, List<String> keys,
             case AUTOMATIC -> keys.add(at + "timings.acceptedLoss: how much may be lost without asking, more than "
                     + ValueFormat.written(vault.snapshots().every()));
         }
-        long outside = config.vantages()
-                .keySet()
-                .stream()
-                .filter(region -> Config.role(vault, region) != Vantage.Role.HOME)
-                .count();
+        int outside = vault.vantagesOutsideHome().size();
         int wanted = next == Stage.PROVEN ? 0 : next == Stage.AUTOMATIC ? 2 : 1;
         boolean seen = next == Stage.PROVEN
                 || vault.dr().filter(dr -> !config.vantages().containsKey(dr.region())).isEmpty();

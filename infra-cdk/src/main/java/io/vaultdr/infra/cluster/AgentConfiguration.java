@@ -1,6 +1,7 @@
 package io.vaultdr.infra.cluster;
 
 import io.vaultdr.infra.config.Names;
+import io.vaultdr.infra.construct.VaultDrStack;
 import io.vaultdr.infra.function.SettingsLayer;
 import io.vaultdr.infra.iam.Permission;
 import io.vaultdr.infra.iam.Permissions;
@@ -31,8 +32,6 @@ import java.util.stream.Collectors;
 final class AgentConfiguration {
     /** Where the node writes the scraper's file. */
     static final String PROMETHEUS_FILE = "/etc/vault-dr/prometheus.yaml";
-
-    private static final int STANDARD_PARAMETER = 4_096;
 
     /**
      * Both files. Each quantile is a sample of its own, with a label. A summary covers ten seconds, so a longer
@@ -150,10 +149,10 @@ final class AgentConfiguration {
                                 .map(ServerMetric::served)
                                 .collect(Collectors.joining("|")));
         String json = SettingsLayer.json(new Yaml().load(yaml));
-        if (json.length() > STANDARD_PARAMETER) {
-            throw new IllegalStateException(
-                    "the agent's configuration has " + json.length() + " characters, expected " + STANDARD_PARAMETER
-                            + " at the most, which is what a parameter takes; shorten the vault's name or the paths");
+        if (json.length() > VaultDrStack.STANDARD_PARAMETER) {
+            throw new IllegalStateException("the agent's configuration has " + json.length() + " characters, expected "
+                    + VaultDrStack.STANDARD_PARAMETER
+                    + " at the most, which is what a parameter takes; shorten the vault's name or the paths");
         }
         return json;
     }

@@ -1,8 +1,11 @@
 package io.vaultdr.infra.cluster;
 
 import io.vaultdr.infra.config.Names;
+import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.infra.construct.Suppressions;
+import io.vaultdr.infra.construct.VaultStack;
 import io.vaultdr.infra.iam.SecretPolicies;
+import io.vaultdr.setup.VaultSetup;
 import io.vaultdr.vault.Login.Intent;
 
 import software.amazon.awscdk.RemovalPolicy;
@@ -21,47 +24,42 @@ final class ClusterSecrets extends Construct {
     private static final String ROTATED = "RotateLogins replaces its value, by a schedule of its own";
     private static final String KEPT = "Its value is made once, by the server at its initialisation, and can't be made anew";
 
-    private final Names names;
-    private final String breakGlass;
-
     /** {@code breakGlass} is the ARN of the break-glass role, which may read and delete them. */
-    ClusterSecrets(Construct scope, String id, Names names, String breakGlass) {
-        super(scope, id);
-        this.names = names;
-        this.breakGlass = breakGlass;
-    }
-
-    /** The recovery keys. {@code initializer} is the ARN of the role that stores them, and can't read them. */
-    void recoveryKeys(String initializer) {
-        restricted("RecoveryKeys",
-                secret("RecoveryKeys", names.recoveryKeys(), "Recovery keys of " + names.vault(), KEPT),
+    ClusterSecrets(VaultStack stack, String breakGlass) {
+        super(stack, "Secrets");
+        Names names = stack.names;
+        String home = stack.vault.home().region();
+        // It stores the recovery keys, and can't read them.
+        String initializer = names.roleArn(home, "initialize-cluster");
+        restricted("RecoveryKeys", names.recoveryKeys(), "Recovery keys of " + names.vault(), KEPT,
                 SecretPolicies.kept(List.of(breakGlass), List.of(initializer), breakGlass));
+        if (stack.region.equals(home)) {
+            restricted("Initialisation", names.initialisation(),
+                    "How far the initialisation of " + names.vault() + " came", KEPT,
+                    SecretPolicies.kept(List.of(initializer, breakGlass), List.of(initializer), breakGlass));
+        }
+        for (VaultSetup.Place place : VaultSetup.places(VaultSettingsMaker.settings(stack.vault, ""))) {
+            if (!place.copy() && place.region().equals(stack.region)) {
+                stack.vault.logins()
+                        .forEach(intent -> login(place.login() + "/" + intent, intent,
+                                List.of(names.roleArn(stack.region, "rotate-logins"), breakGlass)));
+            }
+        }
     }
 
-    /** How far the initialisation came; only in home's region. */
-    void initialisation(String initializer) {
-        restricted("Initialisation",
-                secret("Initialisation", names.initialisation(),
-                        "How far the initialisation of " + names.vault() + " came", KEPT),
-                SecretPolicies.kept(List.of(initializer, breakGlass), List.of(initializer), breakGlass));
+    /** Only {@code readers} may read the administrators' login: its rotator copies it to other regions. */
+    private void login(String name, Intent intent, List<String> readers) {
+        if (intent == Intent.BREAK_GLASS) {
+            restricted("BreakGlass", name, "People's login to Vault, with the recovery keys", ROTATED,
+                    SecretPolicies.readBy(readers));
+        } else {
+            secret("Login-" + intent, name, "Login of functions to Vault: " + intent, ROTATED);
+        }
     }
 
-    /** A login of functions; {@code prefix} is what the logins' names begin with. */
-    void login(String prefix, Intent intent) {
-        secret("Login-" + intent, prefix + "/" + intent, "Login of functions to Vault: " + intent, ROTATED);
-    }
-
-    /** The administrators' login. {@code rotator} is the ARN of the role that copies it to other regions. */
-    void breakGlass(String prefix, String rotator) {
-        restricted("BreakGlass",
-                secret("BreakGlass", prefix + "/" + Intent.BREAK_GLASS,
-                        "People's login to Vault, with the recovery keys", ROTATED),
-                SecretPolicies.readBy(List.of(rotator, breakGlass)));
-    }
-
-    private void restricted(String id, CfnSecret secret, Map<String, Object> policy) {
+    private void restricted(String id, String name, String description, String reason, Map<String, Object> policy) {
         CfnResourcePolicy restriction = CfnResourcePolicy.Builder.create(this, id + "Policy")
-                .secretId(secret.getRef())
+                .secretId(secret(id, name, description, reason).getRef())
                 .resourcePolicy(policy)
                 .blockPublicPolicy(true)
                 .build();

@@ -1,26 +1,21 @@
 package io.vaultdr.infra.cluster;
 
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.Names;
-import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.infra.construct.PagingTopic;
 import io.vaultdr.infra.construct.Roles;
 import io.vaultdr.infra.construct.ServerDocument;
-import io.vaultdr.infra.construct.VaultDrStack;
+import io.vaultdr.infra.construct.VaultStack;
 import io.vaultdr.infra.function.Functions;
 import io.vaultdr.infra.iam.Permissions;
-import io.vaultdr.setup.VaultSetup;
 import io.vaultdr.vault.Login.Intent;
 
-import software.amazon.awscdk.App;
 import software.amazon.awscdk.services.events.EventField;
 import software.amazon.awscdk.services.events.EventPattern;
 import software.amazon.awscdk.services.iam.AccountPrincipal;
 import software.amazon.awscdk.services.iam.CompositePrincipal;
 import software.amazon.awscdk.services.iam.PrincipalWithConditions;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,36 +25,29 @@ import java.util.TreeMap;
 /**
  * What a made cluster needs in one region: seal key, secrets, and at home the servers themselves. The other region gets
  * the seal key's replica, and secrets for recovery keys and logins: home's snapshots and the DR side need them. The DR
- * side's servers have a stack of their own, {@link StandbyStack}. An active-active cluster has servers in each of these
+ * side's servers have a stack of their own, {@code standby}. An active-active cluster has servers in each of these
  * stacks.
  */
-final class ClusterStack extends VaultDrStack {
-    private final Vault vault;
-    private final Names names;
-    private final String region;
-
-    ClusterStack(App app, String name, Config config, Vault vault, String region, Path zip) {
-        super(app, name, config, region,
+final class ClusterStack extends VaultStack {
+    ClusterStack(Synthesis synthesis, Vault vault, String region) {
+        super(synthesis, vault, "cluster-" + region, region,
                 region.equals(vault.home().region()) || vault.activeActive().isPresent()
                         ? "Servers of " + vault.id() + " in " + region
                         : "What servers of " + vault.id() + " need in " + region);
-        this.vault = vault;
-        this.names = VaultSettingsMaker.names(config, vault);
-        this.region = region;
-        PagingTopic pages = PagingTopic.named(this, names.pagesArn(region));
+        PagingTopic pages = importPages();
         boolean home = region.equals(vault.home().region());
         String breakGlass = vault.breakGlass().role().orElseGet(() -> breakGlass(home));
         Optional<SealKey> key = vault.servers().orElseThrow().sealKey().isEmpty()
-                ? Optional.of(seal(config, breakGlass, home, pages))
+                ? Optional.of(seal(breakGlass, home, pages))
                 : Optional.empty();
         if (vault.initialises()) {
-            ClusterSecrets secrets = secrets(config, breakGlass, home);
+            ClusterSecrets secrets = new ClusterSecrets(this, breakGlass);
             // A region takes one replica. One that a failed deployment leaves behind would block the next deployment.
             key.filter(it -> !home).ifPresent(it -> it.getNode().addDependency(secrets));
         }
         vault.activeActive().ifPresent(_ -> ServerDocument.member(this, names.of("member")));
         if (home || vault.activeActive().isPresent()) {
-            ClusterServers.create(this, pages, config, vault, vault.madeIn(region).orElseThrow(), zip);
+            ClusterServers.create(this, pages, vault.madeIn(region).orElseThrow());
             // In the DR region the Failover stack has this document.
             ServerDocument.wipe(this, names.of("wipe"), vault.service().unit(), vault.service().dataDirectory());
         }
@@ -93,8 +81,8 @@ final class ClusterStack extends VaultDrStack {
         return new PrincipalWithConditions(new AccountPrincipal(names.account()), Map.of(operator, condition));
     }
 
-    private SealKey seal(Config config, String breakGlass, boolean home, PagingTopic pages) {
-        SealKey key = new SealKey(this, names, unsealers(config), breakGlass,
+    private SealKey seal(String breakGlass, boolean home, PagingTopic pages) {
+        SealKey key = new SealKey(this, names, unsealers(), breakGlass,
                 home ? Optional.empty() : Optional.of(vault.home().region()));
         if (vault.backupRegions().contains(region)) {
             pages.onEvent(this, "SealTouched", names.of("seal-key-touched"),
@@ -115,7 +103,7 @@ final class ClusterStack extends VaultDrStack {
     }
 
     /** Account → the ARNs of its roles that unseal with this region's key: nodes and provers. */
-    private Map<String, List<String>> unsealers(Config config) {
+    private Map<String, List<String>> unsealers() {
         Map<String, List<String>> unsealers = new TreeMap<>();
         // On every stage: a DR cluster may go on serving after the vault was stepped down.
         if (vault.madeSides().stream().anyMatch(side -> vault.cluster(side).region().equals(region))) {
@@ -127,31 +115,11 @@ final class ClusterStack extends VaultDrStack {
                     .add(names.iamRole(names.drillNodeRole(region)));
         }
         if (vault.proving().isPresent() && vault.proofRegion().equals(region)) {
-            Names there = VaultSettingsMaker.names(config, vault.there());
-            Functions.ofProof(config, vault.there())
+            Names there = vault.there().names();
+            Functions.ofProof(vault.there())
                     .forEach(prover -> unsealers.computeIfAbsent(there.account(), key -> new ArrayList<>())
                             .add(there.roleArn(region, prover.purpose())));
         }
         return unsealers;
-    }
-
-    private ClusterSecrets secrets(Config config, String breakGlass, boolean home) {
-        ClusterSecrets secrets = new ClusterSecrets(this, "Secrets", names, breakGlass);
-        String initializer = names.roleArn(vault.home().region(), "initialize-cluster");
-        secrets.recoveryKeys(initializer);
-        if (home) {
-            secrets.initialisation(initializer);
-        }
-        VaultSetup.places(VaultSettingsMaker.settings(config, vault, ""))
-                .stream()
-                .filter(place -> !place.copy() && place.region().equals(region))
-                .forEach(place -> vault.logins().forEach(intent -> {
-                    if (intent == Intent.BREAK_GLASS) {
-                        secrets.breakGlass(place.login(), names.roleArn(region, "rotate-logins"));
-                    } else {
-                        secrets.login(place.login(), intent);
-                    }
-                }));
-        return secrets;
     }
 }

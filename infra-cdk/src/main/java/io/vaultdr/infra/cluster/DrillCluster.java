@@ -1,17 +1,14 @@
 package io.vaultdr.infra.cluster;
 
 import io.vaultdr.drill.DrillInput.Phase;
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.Names;
-import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.infra.construct.AlarmRule;
-import io.vaultdr.infra.construct.CdkDurations;
 import io.vaultdr.infra.construct.DrillIsolation;
 import io.vaultdr.infra.construct.IsolatedNetwork;
 import io.vaultdr.infra.construct.Metrics;
 import io.vaultdr.infra.construct.PagingTopic;
-import io.vaultdr.infra.construct.Parameters;
+import io.vaultdr.infra.construct.VaultDrStack;
 import io.vaultdr.infra.function.DrillClusterFunction;
 import io.vaultdr.infra.function.FunctionSpec;
 import io.vaultdr.infra.function.SettingsLayer;
@@ -26,7 +23,6 @@ import software.amazon.awscdk.services.events.EventField;
 import software.amazon.awscdk.services.events.EventPattern;
 import software.amazon.awscdk.services.events.Rule;
 import software.amazon.awscdk.services.events.RuleTargetInput;
-import software.amazon.awscdk.services.events.targets.LambdaFunction;
 import software.amazon.awscdk.services.stepfunctions.IStateMachine;
 import software.constructs.Construct;
 
@@ -49,22 +45,21 @@ public final class DrillCluster extends Construct {
     private final Names names;
     private final VaultDrFunction function;
 
-    public DrillCluster(Construct scope, String id, Config config, Vault vault, StackFunctions functions,
-            PagingTopic pages) {
+    public DrillCluster(Construct scope, String id, Vault vault, StackFunctions functions, PagingTopic pages) {
         super(scope, id);
-        this.names = VaultSettingsMaker.names(config, vault);
-        NodeSettings node = NodeSettings.ofDrill(config, vault);
+        this.names = vault.names();
+        NodeSettings node = NodeSettings.ofDrill(vault);
         String parameter = names.drillNodeSettings();
-        FunctionSpec spec = new DrillClusterFunction(config, vault);
+        FunctionSpec spec = new DrillClusterFunction(vault);
         IsolatedNetwork network = new IsolatedNetwork(this, "Network", names, node.region(), "drill",
                 Stream.concat(spec.permissions().stream(), ServerGroup.permissions(names, parameter, node).stream())
                         .toList());
-        Parameters.create(this, "Node", parameter, SettingsLayer.json(node));
-        new ServerGroup(this, "Servers", names, vault,
+        VaultDrStack.parameter(this, "Node", parameter, SettingsLayer.json(node));
+        new ServerGroup(this, "Servers", vault,
                 new ServerGroup.Props(names.drillGroup(), names.drillNodeRole(node.region()), parameter,
                         Names.drillInstances(vault.id()), node, 0,
                         network.vpc().getIsolatedSubnets().stream().map(ISubnet::getSubnetId).toList(),
-                        Optional.empty(), security(network, node), false, Set.of(), List.of()));
+                        Optional.empty(), security(network, node), Set.of(), List.of()));
         Aspects.of(this).add(new DrillIsolation());
         function = functions.deploy(this, spec, network);
         pages.alarm(this, "LeftOver",
@@ -115,11 +110,8 @@ public final class DrillCluster extends Construct {
                         .detailType(List.of("Step Functions Execution Status Change"))
                         .detail(ended)
                         .build())
-                .targets(List.of(LambdaFunction.Builder.create(function.alias("live"))
-                        .event(RuleTargetInput.fromObject(Event.ofMachine(input)))
-                        .retryAttempts(2)
-                        .maxEventAge(CdkDurations.minutes(60))
-                        .build()))
+                .targets(List.of(
+                        function.target("live", 60).event(RuleTargetInput.fromObject(Event.ofMachine(input))).build()))
                 .build();
     }
 }

@@ -7,14 +7,11 @@ import io.vaultdr.infra.config.Config.MadeCluster;
 import io.vaultdr.infra.config.Config.Network;
 import io.vaultdr.infra.config.Config.Server;
 import io.vaultdr.infra.config.Config.Vault;
-import io.vaultdr.infra.config.Names;
-import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.infra.construct.Buckets;
 import io.vaultdr.infra.construct.Networks;
 import io.vaultdr.infra.construct.PagingTopic;
-import io.vaultdr.infra.construct.VaultDrStack;
+import io.vaultdr.infra.construct.VaultStack;
 
-import software.amazon.awscdk.App;
 import software.amazon.awscdk.services.ec2.IVpc;
 import software.amazon.awscdk.services.events.EventPattern;
 import software.amazon.awscdk.services.events.Match;
@@ -24,7 +21,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -36,18 +32,12 @@ import java.util.stream.Stream;
  * The programs come from the Backup stack's bucket for servers if this region has one, else from a bucket of this
  * stack.
  */
-final class ImageStack extends VaultDrStack {
-    private final Vault vault;
-    private final Names names;
-    private final String region;
-    private final PagingTopic pages;
+final class ImageStack extends VaultStack {
+    private final PagingTopic pages = importPages();
 
-    ImageStack(App app, String name, Config config, Vault vault) {
-        super(app, name, config, place(vault), "The image that " + vault.id() + "'s nodes start from");
-        this.vault = vault;
-        this.names = VaultSettingsMaker.names(config, vault);
-        this.region = place(vault);
-        this.pages = PagingTopic.named(this, names.pagesArn(region));
+    ImageStack(Synthesis synthesis, Vault vault) {
+        super(synthesis, vault, "image", builder(vault).region(),
+                "The image that " + vault.id() + "'s nodes start from");
         String programs = programs();
         // The image for this region comes first. It serves both regions if they run the same server.
         Map<Server, List<String>> images = new LinkedHashMap<>();
@@ -57,14 +47,10 @@ final class ImageStack extends VaultDrStack {
                         .add(cluster.region()));
         Networks networks = new Networks(this);
         images.forEach((server, regions) -> image(regions.contains(region) ? "" : "-" + regions.getFirst(),
-                content(server, programs), regions, networks));
+                content(server), programs, regions, networks));
     }
 
-    /** The region in which the image is built. */
-    private static String place(Vault vault) {
-        return builder(vault).region();
-    }
-
+    /** The cluster in whose region and network the image is built. */
     private static Cluster builder(Vault vault) {
         return vault.dr().or(() -> vault.activeActive().map(Config.ActiveActive::second)).orElse(vault.home());
     }
@@ -89,24 +75,18 @@ final class ImageStack extends VaultDrStack {
         return own;
     }
 
-    private ImageContent content(Server server, String programs) {
-        Map<String, Artifact> plugins = new TreeMap<>();
-        server.sealPlugin().ifPresent(plugin -> plugins.put(NodeSettings.SEAL_PLUGIN, in(programs, plugin)));
-        server.plugins().forEach((file, plugin) -> plugins.put(file, in(programs, plugin)));
+    private ImageContent content(Server server) {
+        Map<String, Artifact> plugins = new TreeMap<>(server.plugins());
+        server.sealPlugin().ifPresent(plugin -> plugins.put(NodeSettings.SEAL_PLUGIN, plugin));
         return new ImageContent(vault.edition(), vault.service().unit(), vault.service().dataDirectory(),
-                vault.auditFile(), server.version().toString(), in(programs, server.binary()), NodeSettings.PLUGINS,
-                plugins);
+                vault.auditFile(), server.version().toString(), server.binary(), NodeSettings.PLUGINS, plugins);
     }
 
-    private static Artifact in(String programs, Artifact artifact) {
-        return new Artifact(artifact.bucket().or(() -> Optional.of(programs)), artifact.key(), artifact.sha256());
-    }
-
-    private void image(String suffix, ImageContent content, List<String> regions, Networks networks) {
+    private void image(String suffix, ImageContent content, String programs, List<String> regions, Networks networks) {
         Network network = builder(vault).network();
         IVpc vpc = networks.vpc(network);
         new NodeImage(this, "Image" + suffix,
-                new NodeImage.Props(names, names.of("image" + suffix), region, regions, names.image(), content, vpc,
+                new NodeImage.Props(names, names.of("image" + suffix), region, regions, programs, content, vpc,
                         network.subnets().isEmpty()
                                 ? vpc.getPrivateSubnets().getFirst().getSubnetId()
                                 : network.subnets().getFirst()));

@@ -102,12 +102,12 @@ final class NodeAlarms extends Construct {
         for (String disk : cluster.disks()) {
             String name = disk.equals("/") ? "" : disk.replace('/', '-');
             alarm("Disk" + name, "disk-full" + name, "A node's disk at " + disk + " is over 80 % full.",
-                    five.disk(disk, "Maximum")).runbook("disk-full").above(80);
+                    five.disk(disk)).runbook("disk-full").above(80);
         }
-        alarm("Memory", "memory-high", "A node uses more than 85 % of its memory.", five.memory("Maximum")).above(85)
+        alarm("Memory", "memory-high", "A node uses more than 85 % of its memory.", five.memory()).above(85).periods(3);
+        alarm("Cpu", "cpu-high", "A node's processors have been over 80 % busy for a quarter of an hour.", five.cpu())
+                .above(80)
                 .periods(3);
-        alarm("Cpu", "cpu-high", "A node's processors have been over 80 % busy for a quarter of an hour.",
-                five.cpu("Maximum")).above(80).periods(3);
         if (cluster.burstable()) {
             alarm("Credits", "cpu-credits", "A node's CPU credits run out.", five.credits()).runbook("cpu-high")
                     .below(50)

@@ -2,11 +2,12 @@ package io.vaultdr.infra.cluster;
 
 import io.vaultdr.infra.config.Config.Artifact;
 import io.vaultdr.infra.config.Names;
+import io.vaultdr.infra.construct.LocalFiles;
 import io.vaultdr.infra.construct.Roles;
+import io.vaultdr.infra.construct.VaultDrStack;
 import io.vaultdr.infra.iam.Permission;
 import io.vaultdr.infra.iam.Permissions;
 
-import software.amazon.awscdk.RemovalPolicy;
 import software.amazon.awscdk.Stack;
 import software.amazon.awscdk.services.ec2.ISecurityGroup;
 import software.amazon.awscdk.services.ec2.IVpc;
@@ -14,14 +15,11 @@ import software.amazon.awscdk.services.ec2.Peer;
 import software.amazon.awscdk.services.ec2.Port;
 import software.amazon.awscdk.services.ec2.SecurityGroup;
 import software.amazon.awscdk.services.iam.CfnInstanceProfile;
-import software.amazon.awscdk.services.iam.Role;
 import software.amazon.awscdk.services.imagebuilder.CfnComponent;
 import software.amazon.awscdk.services.imagebuilder.CfnDistributionConfiguration;
 import software.amazon.awscdk.services.imagebuilder.CfnImagePipeline;
 import software.amazon.awscdk.services.imagebuilder.CfnImageRecipe;
 import software.amazon.awscdk.services.imagebuilder.CfnInfrastructureConfiguration;
-import software.amazon.awscdk.services.logs.LogGroup;
-import software.amazon.awscdk.services.logs.RetentionDays;
 import software.amazon.awscdk.services.s3.assets.Asset;
 import software.constructs.Construct;
 
@@ -32,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
@@ -102,22 +101,19 @@ final class NodeImage extends Construct {
      * @param name the name of the pipeline and all its parts
      * @param region where the image is built, and the bucket of its programs is
      * @param regions where nodes start from it
-     * @param parameter the SSM parameter that holds its id, of the same name in each region
+     * @param programs the bucket of programs that are configured without one
      */
-    record Props(Names names, String name, String region, List<String> regions, String parameter, ImageContent content,
+    record Props(Names names, String name, String region, List<String> regions, String programs, ImageContent content,
             IVpc vpc, String subnet) {}
 
     NodeImage(Construct scope, String id, Props props) {
         super(scope, id);
-        Asset files = Asset.Builder.create(this, "Files").path(props.content().written().toString()).build();
+        Asset files = LocalFiles.asDirectory(props.content().files(),
+                directory -> Asset.Builder.create(this, "Files").path(directory).build());
         CfnComponent build = component("Build", props.name() + "-build", building(props, files));
         CfnComponent test = component("Test", props.name() + "-test", TEST);
         String log = "/aws/imagebuilder/" + props.name();
-        LogGroup.Builder.create(this, "Log")
-                .logGroupName(log)
-                .retention(RetentionDays.THREE_MONTHS)
-                .removalPolicy(RemovalPolicy.DESTROY)
-                .build();
+        VaultDrStack.log(this, log);
         CfnImagePipeline.Builder.create(this, "Pipeline")
                 .name(props.name())
                 .description("Makes the image of " + props.names().vault() + "'s nodes")
@@ -167,7 +163,7 @@ final class NodeImage extends Construct {
     }
 
     private static String bucket(Props props, Artifact artifact) {
-        return artifact.bucket().orElseGet(() -> props.names().servers(props.region()));
+        return artifact.bucket().orElse(props.programs());
     }
 
     private CfnImageRecipe recipe(String name, CfnComponent build, CfnComponent test) {
@@ -196,15 +192,11 @@ final class NodeImage extends Construct {
     private CfnInfrastructureConfiguration machine(Props props, Asset files, List<CfnComponent> components,
             String log) {
         List<String> objects = new ArrayList<>();
-        objects.add(object(files.getS3BucketName(), files.getS3ObjectKey()));
-        objects.add(object(props, props.content().server()));
-        props.content().plugins().values().forEach(plugin -> objects.add(object(props, plugin)));
+        objects.add("arn:aws:s3:::" + files.getS3BucketName() + "/" + files.getS3ObjectKey());
+        Stream.concat(Stream.of(props.content().server()), props.content().plugins().values().stream())
+                .forEach(program -> objects.add("arn:aws:s3:::" + bucket(props, program) + "/" + program.key()));
         String name = props.name() + "-build-" + props.region();
-        Role role = Roles.role(this, "Role", name, "ec2.amazonaws.com", permissions(props, components, objects, log));
-        CfnInstanceProfile profile = CfnInstanceProfile.Builder.create(this, "Profile")
-                .instanceProfileName(name)
-                .roles(List.of(role.getRoleName()))
-                .build();
+        CfnInstanceProfile profile = Roles.instanceProfile(this, name, permissions(props, components, objects, log));
         CfnInfrastructureConfiguration machine = CfnInfrastructureConfiguration.Builder.create(this, "Machine")
                 .name(props.name())
                 .instanceTypes(List.of("t4g.small", "m7g.large"))
@@ -245,14 +237,6 @@ final class NodeImage extends Construct {
         return all;
     }
 
-    private static String object(Props props, Artifact artifact) {
-        return object(bucket(props, artifact), artifact.key());
-    }
-
-    private static String object(String bucket, String key) {
-        return "arn:aws:s3:::" + bucket + "/" + key;
-    }
-
     private ISecurityGroup outwards(Props props) {
         SecurityGroup group = SecurityGroup.Builder.create(this, "Outwards")
                 .vpc(props.vpc())
@@ -280,7 +264,7 @@ final class NodeImage extends Construct {
                 .amiDistributionConfiguration(image)
                 .ssmParameterConfigurations(
                         List.of(CfnDistributionConfiguration.SsmParameterConfigurationProperty.builder()
-                                .parameterName(props.parameter())
+                                .parameterName(props.names().image())
                                 // Launch templates accept no other type.
                                 .dataType("aws:ec2:image")
                                 .build()))

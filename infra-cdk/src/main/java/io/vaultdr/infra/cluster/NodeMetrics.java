@@ -1,37 +1,33 @@
 package io.vaultdr.infra.cluster;
 
-import io.vaultdr.infra.construct.CdkDurations;
 import io.vaultdr.infra.construct.Metrics;
 
 import software.amazon.awscdk.services.cloudwatch.IMetric;
-import software.amazon.awscdk.services.cloudwatch.MathExpression;
 import software.amazon.awscdk.services.cloudwatch.Metric;
 
 import java.util.Map;
-import java.util.TreeMap;
 
 /** The metrics of one made cluster. Each names its region, so that dashboards in other regions can show it. */
 record NodeMetrics(WatchedCluster cluster, int minutes) {
     /** A metric of the server's telemetry. */
     Metric server(ServerMetric metric, String statistic) {
-        return of(WatchedCluster.NAMESPACE, metric.served(), Map.of(WatchedCluster.DIMENSION, cluster.cluster()),
-                statistic);
+        return host(metric.served(), statistic);
     }
 
-    /** Processor time in use, in percent. */
-    Metric cpu(String statistic) {
-        return host("cpu_usage_active", statistic);
+    /** Processor time in use on the busiest node, in percent. */
+    Metric cpu() {
+        return host("cpu_usage_active", "Maximum");
     }
 
-    /** Memory in use, in percent. */
-    Metric memory(String statistic) {
-        return host("mem_used_percent", statistic);
+    /** Memory in use on the fullest node, in percent. */
+    Metric memory() {
+        return host("mem_used_percent", "Maximum");
     }
 
-    /** Space in use on the disk at {@code path}, in percent. */
-    Metric disk(String path, String statistic) {
+    /** Space in use on the fullest disk at {@code path}, in percent. */
+    Metric disk(String path) {
         return of(WatchedCluster.NAMESPACE, "disk_used_percent",
-                Map.of(WatchedCluster.DIMENSION, cluster.cluster(), "path", path), statistic);
+                Map.of(WatchedCluster.DIMENSION, cluster.cluster(), "path", path), "Maximum");
     }
 
     /** A group metric of Auto Scaling. */
@@ -51,33 +47,26 @@ record NodeMetrics(WatchedCluster cluster, int minutes) {
 
     /** How many elections there were in a period: each raises Raft's term. */
     IMetric elections() {
-        return math("after - before", "elections",
-                Map.of("after", server(ServerMetric.TERM, "Maximum"), "before", server(ServerMetric.TERM, "Minimum")));
+        return Metrics.math("after - before", "elections",
+                Map.of("after", server(ServerMetric.TERM, "Maximum"), "before", server(ServerMetric.TERM, "Minimum")),
+                minutes);
     }
 
     /** How many instances the group lacks. */
     IMetric missing() {
-        return math("wanted - serving", "nodes missing", Map.of("wanted", group("GroupDesiredCapacity", "Maximum"),
-                "serving", group("GroupInServiceInstances", "Minimum")));
+        return Metrics.math("wanted - serving", "nodes missing", Map.of("wanted",
+                group("GroupDesiredCapacity", "Maximum"), "serving", group("GroupInServiceInstances", "Minimum")),
+                minutes);
     }
 
     /** The metric while a node leads, and {@code otherwise} while none does. */
     IMetric whileLed(IMetric metric, double otherwise, String label) {
-        return math("IF(FILL(led, 0) >= 1, what, " + (long) otherwise + ")", label,
-                Map.of("led", server(ServerMetric.ACTIVE, "Maximum"), "what", metric));
+        return Metrics.math("IF(FILL(led, 0) >= 1, what, " + (long) otherwise + ")", label,
+                Map.of("led", server(ServerMetric.ACTIVE, "Maximum"), "what", metric), minutes);
     }
 
     private Metric host(String name, String statistic) {
         return of(WatchedCluster.NAMESPACE, name, Map.of(WatchedCluster.DIMENSION, cluster.cluster()), statistic);
-    }
-
-    private IMetric math(String expression, String label, Map<String, IMetric> metrics) {
-        return MathExpression.Builder.create()
-                .expression(expression)
-                .label(label)
-                .usingMetrics(new TreeMap<>(metrics))
-                .period(CdkDurations.minutes(minutes))
-                .build();
     }
 
     private Metric of(String namespace, String name, Map<String, String> dimensions, String statistic) {

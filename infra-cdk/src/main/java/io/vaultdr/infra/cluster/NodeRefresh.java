@@ -4,19 +4,16 @@ import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.Names;
 import io.vaultdr.infra.construct.AlarmRule;
 import io.vaultdr.infra.construct.CdkDurations;
+import io.vaultdr.infra.construct.Metrics;
 import io.vaultdr.infra.construct.PagingTopic;
-import io.vaultdr.infra.construct.Roles;
 import io.vaultdr.infra.construct.StateMachines;
 import io.vaultdr.infra.iam.Permission;
 import io.vaultdr.infra.iam.Permissions;
 import io.vaultdr.model.Runbook;
 import io.vaultdr.model.Side;
 
-import software.amazon.awscdk.services.cloudwatch.MathExpression;
-import software.amazon.awscdk.services.cloudwatch.MetricOptions;
 import software.amazon.awscdk.services.events.EventPattern;
 import software.amazon.awscdk.services.events.Rule;
-import software.amazon.awscdk.services.events.targets.SfnStateMachine;
 import software.amazon.awscdk.services.stepfunctions.Choice;
 import software.amazon.awscdk.services.stepfunctions.Condition;
 import software.amazon.awscdk.services.stepfunctions.Fail;
@@ -96,22 +93,19 @@ final class NodeRefresh extends Construct {
                         // Nodes that start from the first image have it already, so its creation doesn't count.
                         .detail(new TreeMap<>(Map.of("name", List.of(names.image()), "operation", List.of("Update"))))
                         .build())
-                .targets(List.of(SfnStateMachine.Builder.create(machine)
-                        .role(Roles.startsMachine(this, names.of("start-refresh-" + side + "-" + region),
-                                names.arn("states", region, "stateMachine:" + name)))
-                        .build()))
+                .targets(
+                        List.of(StateMachines
+                                .target(this, machine, names.of("start-refresh-" + side + "-" + region),
+                                        names.arn("states", region, "stateMachine:" + name))
+                                .build()))
                 .build();
-        MetricOptions sum = MetricOptions.builder().period(CdkDurations.minutes(1)).statistic("Sum").build();
-        pages.alarm(this, "Unfinished", new AlarmRule(names.of(side + "-image-refresh-failed"), "image-refresh-failed",
-                group + ": A new image doesn't get to all nodes; the ones that have the old one go on.",
-                () -> MathExpression.Builder.create()
+        pages.alarm(this, "Unfinished",
+                new AlarmRule(names.of(side + "-image-refresh-failed"), "image-refresh-failed",
+                        group + ": A new image doesn't get to all nodes; the ones that have the old one go on.",
                         // A sum with missing data would be missing itself.
-                        .expression("FILL(failed, 0) + FILL(late, 0)")
-                        .label("refreshes stopped")
-                        .usingMetrics(new TreeMap<>(
-                                Map.of("failed", machine.metricFailed(sum), "late", machine.metricTimedOut(sum))))
-                        .period(CdkDurations.minutes(1))
-                        .build()));
+                        () -> Metrics.math("FILL(failed, 0) + FILL(late, 0)", "refreshes stopped", Map.of("failed",
+                                machine.metricFailed(Metrics.sum(1)), "late", machine.metricTimedOut(Metrics.sum(1))),
+                                1)));
     }
 
     private List<Permission> permissions(boolean asksLedger) {
@@ -151,9 +145,7 @@ final class NodeRefresh extends Construct {
                 .build();
         Wait wait = StateMachines.pause(this, "WaitForQuiet", Duration.ofMinutes(15));
         wait.next(ask);
-        read.next(Choice.Builder.create(this, "Quiet")
-                .build()
-                .when(Condition.stringEquals("$.vault.state.phase.kind", "Settled"), refresh)
+        read.next(new Choice(this, "Quiet").when(Condition.stringEquals("$.vault.state.phase.kind", "Settled"), refresh)
                 .otherwise(wait));
         ask.next(Choice.Builder.create(this, "Written")
                 .comment("A vault without an entry has never had an incident")
@@ -198,9 +190,7 @@ final class NodeRefresh extends Construct {
                 .build());
         Wait wait = StateMachines.pause(this, "WaitForNodes", Duration.ofMinutes(1));
         wait.next(look);
-        look.next(Choice.Builder.create(this, "Done")
-                .build()
-                .when(status("Successful"), Succeed.Builder.create(this, "Refreshed").build())
+        look.next(new Choice(this, "Done").when(status("Successful"), new Succeed(this, "Refreshed"))
                 .when(Condition.or(status("Pending"), status("InProgress"), status("Baking")), wait)
                 .otherwise(Fail.Builder.create(this, "Stopped")
                         .error("RefreshStopped")

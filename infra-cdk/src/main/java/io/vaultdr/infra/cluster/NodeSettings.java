@@ -1,8 +1,6 @@
 package io.vaultdr.infra.cluster;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonSubTypes;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
 
 import io.vaultdr.aws.S3FlagBucket;
 import io.vaultdr.infra.config.Config;
@@ -19,7 +17,6 @@ import io.vaultdr.runtime.VaultSettings.Tag;
 
 import java.net.URI;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -75,17 +72,13 @@ record NodeSettings(String vault, String side, String region, Edition edition, S
 
     private static final long SHORTEST_SECONDS = 300;
 
-    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
-    @JsonSubTypes(@JsonSubTypes.Type(value = Seal.AwsKms.class, name = "awskms"))
-    sealed interface Seal {
-        /**
-         * A KMS key.
-         *
-         * @param key its alias or ARN
-         * @param plugin the program that calls KMS, if the server needs one
-         */
-        record AwsKms(String region, String key, Optional<Plugin> plugin) implements Seal {}
-    }
+    /**
+     * The seal, which is always of the type {@code awskms}.
+     *
+     * @param key the key's alias or ARN
+     * @param plugin the program that calls KMS, if the server needs one
+     */
+    record Seal(String type, String region, String key, Optional<Plugin> plugin) {}
 
     record Plugin(String path, String sha256) {}
 
@@ -101,8 +94,8 @@ record NodeSettings(String vault, String side, String region, Edition edition, S
     /** An object that marks the node's side as quarantined. */
     record Mark(String region, String bucket, String key) {}
 
-    static NodeSettings of(Config config, Vault vault, Side side) {
-        Names names = VaultSettingsMaker.names(config, vault);
+    static NodeSettings of(Vault vault, Side side) {
+        Names names = vault.names();
         Cluster cluster = vault.cluster(side);
         MadeCluster made = cluster.made().orElseThrow();
         Servers servers = vault.servers().orElseThrow();
@@ -110,14 +103,14 @@ record NodeSettings(String vault, String side, String region, Edition edition, S
         // Fence puts the marks beside the traffic flags. Only home can be quarantined.
         List<Mark> marks = side == Side.DR
                 ? List.of()
-                : VaultSettingsMaker.flagBuckets(config, vault)
+                : VaultSettingsMaker.flagBuckets(vault)
                         .map(flag -> new Mark(flag.region(), flag.bucket(), S3FlagBucket.MARK_KEY))
                         .toList();
-        return new NodeSettings(vault.id().value(), side.name().toLowerCase(Locale.ROOT), cluster.region(),
-                vault.edition(), vault.service().unit(), cluster.serverName().orElseThrow(),
-                cluster.address().getPort(), CLUSTER_PORT, vault.service().dataDirectory(), vault.auditFile(),
+        return new NodeSettings(vault.id().value(), side.toString(), cluster.region(), vault.edition(),
+                vault.service().unit(), cluster.serverName().orElseThrow(), cluster.address().getPort(), CLUSTER_PORT,
+                vault.service().dataDirectory(), vault.auditFile(),
                 made.server().plugins().isEmpty() ? Optional.empty() : Optional.of(PLUGINS), made.tls(),
-                new Seal.AwsKms(cluster.region(), sealKey(names, servers, cluster.region()),
+                new Seal("awskms", cluster.region(), sealKey(names, servers, cluster.region()),
                         made.server()
                                 .sealPlugin()
                                 .map(plugin -> new Plugin(PLUGINS + "/" + SEAL_PLUGIN, plugin.sha256()))),
@@ -131,8 +124,8 @@ record NodeSettings(String vault, String side, String region, Edition edition, S
     }
 
     /** The settings of a drill's own nodes: those of the DR side, except for the nodes that they join. */
-    static NodeSettings ofDrill(Config config, Vault vault) {
-        NodeSettings dr = of(config, vault, Side.DR);
+    static NodeSettings ofDrill(Vault vault) {
+        NodeSettings dr = of(vault, Side.DR);
         Tag tag = Names.drillInstances(vault.id());
         return new NodeSettings(dr.vault, dr.side, dr.region, dr.edition, dr.unit, dr.serverName, dr.apiPort,
                 dr.clusterPort, dr.dataDirectory, dr.auditFile, dr.pluginDirectory, dr.tlsSecret, dr.seal,

@@ -19,8 +19,7 @@ final class NodeWidgets {
                 "Leaders: exactly 1 on the side that serves; otherwise see [no-leader]. Unsealed: 0 means that a"
                         + " node is sealed, see [node-sealed], or that the standby waits blank as it should."
                         + " Failure tolerance: how many more nodes may fail; at 0 see [tolerance-low]. Each"
-                        + " step of Raft's term is an election, see [elections].",
-                "no-leader", "node-sealed", "tolerance-low", "elections"),
+                        + " step of Raft's term is an election, see [elections]."),
                 List.of(Widgets.graph("Leads, unsealed, healthy", region,
                         List.of(minute.server(ServerMetric.ACTIVE, "Maximum"),
                                 minute.server(ServerMetric.UNSEALED, "Minimum"),
@@ -37,14 +36,13 @@ final class NodeWidgets {
     static List<List<IWidget>> load(WatchedCluster cluster) {
         NodeMetrics minute = new NodeMetrics(cluster, 1);
         String region = cluster.region();
-        List<IMetric> hosts = new ArrayList<>(List.of(minute.cpu("Maximum"), minute.memory("Maximum")));
-        cluster.disks().forEach(disk -> hosts.add(minute.disk(disk, "Maximum")));
+        List<IMetric> hosts = new ArrayList<>(List.of(minute.cpu(), minute.memory()));
+        cluster.disks().forEach(disk -> hosts.add(minute.disk(disk)));
         return List.of(
                 Widgets.text("Load of " + cluster.cluster(),
                         "Each line is the worst node. Above the limit see [cpu-high], [memory-high] or [disk-full]. If"
                                 + " commits take more than a quarter of a second, see [raft-slow]. If requests pile up"
-                                + " and nothing else changes, it is a client, see [cpu-high].",
-                        "cpu-high", "memory-high", "disk-full", "raft-slow"),
+                                + " and nothing else changes, it is a client, see [cpu-high]."),
                 List.of(Widgets.graph("Processors, memory, disks, percent", region, hosts, Widgets.limit("alarm", 80)),
                         Widgets.graph("Milliseconds of a commit and since a follower answered", region,
                                 List.of(minute.server(ServerMetric.COMMIT_TIME, "Average"),

@@ -1,6 +1,5 @@
 package io.vaultdr.infra.cluster;
 
-import io.vaultdr.infra.cluster.NodeSettings.Seal;
 import io.vaultdr.infra.config.Config.Servers;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.Names;
@@ -8,7 +7,6 @@ import io.vaultdr.infra.construct.Roles;
 import io.vaultdr.infra.construct.Suppressions;
 import io.vaultdr.infra.iam.Permission;
 import io.vaultdr.infra.iam.Permissions;
-import io.vaultdr.model.Side;
 import io.vaultdr.runtime.VaultSettings.Tag;
 
 import software.amazon.awscdk.TagProps;
@@ -18,7 +16,6 @@ import software.amazon.awscdk.services.ec2.CfnCapacityReservation;
 import software.amazon.awscdk.services.ec2.CfnLaunchTemplate;
 import software.amazon.awscdk.services.ec2.CfnSecurityGroup;
 import software.amazon.awscdk.services.iam.CfnInstanceProfile;
-import software.amazon.awscdk.services.iam.Role;
 import software.constructs.Construct;
 
 import java.util.ArrayList;
@@ -53,36 +50,22 @@ final class ServerGroup extends Construct {
      * @param parameter the SSM parameter with the nodes' settings
      * @param fewest the smallest size
      * @param subnets the ids of the subnets
-     * @param balancer what sends clients to the instances; empty: nothing does
-     * @param hooks whether hooks hold an instance until its node votes, and until its peer is removed
+     * @param balancer what sends clients to the instances. With it, hooks hold an instance until its node votes, and
+     * until its peer is removed
      * @param reserved the zones in which instances are reserved
      * @param permissions of the instances, beside those of every node
      */
     record Props(String name, String role, String parameter, Tag tag, NodeSettings node, int fewest,
-            List<String> subnets, Optional<LoadBalancer> balancer, CfnSecurityGroup security, boolean hooks,
-            Set<String> reserved, List<Permission> permissions) {}
+            List<String> subnets, Optional<LoadBalancer> balancer, CfnSecurityGroup security, Set<String> reserved,
+            List<Permission> permissions) {}
 
-    /** Makes the group of one side's cluster. */
-    static void ofSide(Construct scope, Names names, Vault vault, Side side, NodeSettings node, NodeSubnets subnets,
-            LoadBalancer balancer, CfnSecurityGroup security, List<Permission> permissions) {
-        boolean reserved = side == Side.DR && vault.servers().orElseThrow().capacityReservation();
-        new ServerGroup(scope, "Servers", names, vault,
-                new Props(names.group(side), names.nodeRole(node.region()), names.nodeSettings(side),
-                        Names.instances(names.vault(), side), node, vault.fewest(side), subnets.ids(),
-                        Optional.of(balancer), security, true,
-                        reserved ? vault.drCluster().made().orElseThrow().subnets().keySet() : Set.of(), permissions));
-    }
-
-    ServerGroup(Construct scope, String id, Names names, Vault vault, Props props) {
+    ServerGroup(Construct scope, String id, Vault vault, Props props) {
         super(scope, id);
+        Names names = vault.names();
         Servers servers = vault.servers().orElseThrow();
-        Role role = Roles.role(this, "Role", props.role(), "ec2.amazonaws.com", Stream
+        CfnInstanceProfile profile = Roles.instanceProfile(this, props.role(), Stream
                 .concat(permissions(names, props.parameter(), props.node()).stream(), props.permissions().stream())
                 .toList());
-        CfnInstanceProfile profile = CfnInstanceProfile.Builder.create(this, "Profile")
-                .instanceProfileName(props.role())
-                .roles(List.of(role.getRoleName()))
-                .build();
         CfnLaunchTemplate template = template(names, props, servers, profile);
         Suppressions.lint(template, "E1152", "EC2 looks the parameter up at each launch; the rule knows ids only");
         group = CfnAutoScalingGroup.Builder.create(this, "Group")
@@ -103,7 +86,7 @@ final class ServerGroup extends Construct {
                         .minHealthyPercentage(100)
                         .maxHealthyPercentage(oneMore(usualSize(vault, props.fewest())))
                         .build())
-                .lifecycleHookSpecificationList(props.hooks()
+                .lifecycleHookSpecificationList(props.balancer().isPresent()
                         ? List.of(hook(names.launchHook(), "LAUNCHING", "ABANDON"),
                                 hook(names.terminationHook(), "TERMINATING", "CONTINUE"))
                         : null)
@@ -142,11 +125,10 @@ final class ServerGroup extends Construct {
         all.add(Permission.on(names.arn("ssm", region, "parameter" + parameter), "ssm:GetParameter"));
         all.add(Permissions.readSecret(names, region, node.tlsSecret()));
         node.licenceSecret().ifPresent(it -> all.add(Permissions.readSecret(names, region, it)));
-        all.add(switch (node.seal()) {
-            case Seal.AwsKms kms when kms.key().startsWith("alias/") ->
-                Permissions.keyWithAlias(names, region, kms.key(), UNSEAL);
-            case Seal.AwsKms kms -> Permission.on(kms.key(), UNSEAL);
-        });
+        String key = node.seal().key();
+        all.add(key.startsWith("alias/")
+                ? Permissions.keyWithAlias(names, region, key, UNSEAL)
+                : Permission.on(key, UNSEAL));
         for (NodeSettings.Mark mark : node.quarantine()) {
             String bucket = "arn:aws:s3:::" + mark.bucket();
             all.add(Permission.on(bucket + "/" + mark.key(), "s3:GetObject"));

@@ -27,9 +27,9 @@ record WatchedCluster(Names names, Side side, String region, Edition edition, St
     /** Where the server serves its metrics, and nothing else, without a token. The boot script configures that. */
     static final String METRICS_ADDRESS = "127.0.0.1:8202";
 
-    static WatchedCluster of(Names names, Vault vault, Side side) {
-        return new WatchedCluster(names, side, vault.cluster(side).region(), vault.edition(), names.group(side),
-                vault.auditFile(),
+    static WatchedCluster of(Vault vault, Side side) {
+        return new WatchedCluster(vault.names(), side, vault.cluster(side).region(), vault.edition(),
+                vault.names().group(side), vault.auditFile(),
                 // Data, logs and system share one volume.
                 List.of("/"), vault.servers().orElseThrow().instanceType(), vault.activeActive().isPresent());
     }

@@ -108,6 +108,6 @@ record ClusterReader(VaultReader vault, Stage stage, Optional<MadeClusterReader.
         section.mistakeIf(read.dr().isPresent() && !home.equals(dr), "dr", "another login by aws than home's",
                 "the same mount and serverId: the DR side gets both with the snapshot");
         section.mistakeIf(vault.account().isEmpty() && !read.made(), "home", "a login by aws without account",
-                "'account' at the top as well: whose roles may log in mustn't hang on who is signed in");
+                "'account' at the top as well: the roles that may log in must not depend on who is signed in");
     }
 }

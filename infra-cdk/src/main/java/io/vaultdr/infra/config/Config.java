@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +37,17 @@ import java.util.stream.Stream;
  */
 public record Config(Path file, String prefix, Optional<String> account, Map<String, String> tags,
         Optional<String> permissionsBoundary, Egress egress, Map<String, Network> vantages, List<Vault> vaults) {
+    /** The account for work that needs names, but calls nothing. */
+    public static final String ANY_ACCOUNT = "000000000000";
+
+    public Config {
+        Deployment deployment = new Deployment(prefix, account, vantages);
+        vaults = vaults.stream().map(vault -> vault.in(deployment)).toList();
+    }
+
+    /** The keys at the top of the file that each vault needs. */
+    public record Deployment(String prefix, Optional<String> account, Map<String, Network> vantages) {}
+
     /** How functions in a VPC reach AWS. */
     public enum Egress {
         NAT, ENDPOINTS
@@ -56,11 +68,20 @@ public record Config(Path file, String prefix, Optional<String> account, Map<Str
      * @param pages mail addresses and https URLs to page
      * @param activeActive the other regions of a cluster over three
      */
-    public record Vault(VaultId id, Edition edition, Stage stage, Strategy strategy, Optional<Servers> servers,
-            Cluster home, Optional<Cluster> dr, Optional<String> copyTo, Optional<String> copyAccount,
-            boolean inCopyAccount, Service service, Snapshots snapshots, Optional<Prove> prove, Goals goals,
-            Optional<Traffic> traffic, Timings timings, BreakGlass breakGlass, List<String> pages,
-            Optional<ActiveActive> activeActive) {
+    public record Vault(Deployment deployment, VaultId id, Edition edition, Stage stage, Strategy strategy,
+            Optional<Servers> servers, Cluster home, Optional<Cluster> dr, Optional<String> copyTo,
+            Optional<String> copyAccount, boolean inCopyAccount, Service service, Snapshots snapshots,
+            Optional<Prove> prove, Goals goals, Optional<Traffic> traffic, Timings timings, BreakGlass breakGlass,
+            List<String> pages, Optional<ActiveActive> activeActive) {
+        /** The names of its resources, for stacks in its account: home's, or that of {@link #there}. */
+        public Names names() {
+            String own = deployment.account().orElseThrow();
+            String copy = copyAccount.orElse(own);
+            return new Names(deployment.prefix(), id, inCopyAccount ? copy : own,
+                    copyTo.map(region -> Map.of(home.region(), own, region, copy)).orElse(Map.of(home.region(), own)),
+                    snapshots.existing());
+        }
+
         /**
          * Whether it has a standby and the stage is {@code observe} or later: then home is probed, and the DR cluster
          * exists.
@@ -103,18 +124,51 @@ public record Config(Path file, String prefix, Optional<String> account, Map<Str
         public Vault there() {
             return copyAccount.isEmpty()
                     ? this
-                    : with(stage.compareTo(Stage.PROVEN) < 0 ? stage : Stage.PROVEN, Optional.empty(), true);
+                    : with(deployment, stage.compareTo(Stage.PROVEN) < 0 ? stage : Stage.PROVEN, Optional.empty(),
+                            true);
         }
 
         /** The same vault on another stage. */
         public Vault on(Stage other) {
-            return with(other, dr, inCopyAccount);
+            return with(deployment, other, dr, inCopyAccount);
         }
 
-        private Vault with(Stage otherStage, Optional<Cluster> otherDr, boolean copy) {
-            return new Vault(id, edition, otherStage, strategy, servers.filter(it -> !copy),
+        /** The same vault with an account, unless it has one. */
+        public Vault inAccount(String account) {
+            return in(new Deployment(deployment.prefix(), deployment.account().or(() -> Optional.of(account)),
+                    deployment.vantages()));
+        }
+
+        private Vault in(Deployment other) {
+            return with(other, stage, dr, inCopyAccount);
+        }
+
+        private Vault with(Deployment in, Stage otherStage, Optional<Cluster> otherDr, boolean copy) {
+            return new Vault(in, id, edition, otherStage, strategy, servers.filter(it -> !copy),
                     copy ? home.unmade() : home, otherDr, copyTo, copyAccount, copy, service, snapshots, prove, goals,
-                    traffic.filter(it -> otherDr.isPresent()), timings, breakGlass, pages, activeActive);
+                    traffic.filter(it -> !copy), timings, breakGlass, pages, activeActive);
+        }
+
+        /** The regions that watch vaults. */
+        public Set<String> vantages() {
+            return deployment.vantages().keySet();
+        }
+
+        /** The regions that watch vaults, without home's. */
+        public List<String> vantagesOutsideHome() {
+            return vantages().stream().filter(region -> !region.equals(home.region())).toList();
+        }
+
+        /** What a region that watches is for this vault: home's, the DR side's, or a third one. */
+        public Vantage.Role role(String region) {
+            return region.equals(home.region()) ? Vantage.Role.HOME
+                    : dr.filter(it -> it.region().equals(region)).isPresent() ? Vantage.Role.DR
+                    : Vantage.Role.WITNESS;
+        }
+
+        /** The first region that watches and is neither home's nor the DR side's. */
+        public Optional<String> witness() {
+            return vantages().stream().filter(region -> role(region) == Vantage.Role.WITNESS).findFirst();
         }
 
         public Cluster cluster(Side side) {
@@ -157,7 +211,7 @@ public record Config(Path file, String prefix, Optional<String> account, Map<Str
             return home.made().isPresent() && activeActive.flatMap(ActiveActive::adopt).isEmpty();
         }
 
-        /** The DR cluster, which every vault has that is probed. */
+        /** The DR cluster. Every probed vault has one. */
         public Cluster drCluster() {
             return dr.orElseThrow();
         }
@@ -442,7 +496,6 @@ public record Config(Path file, String prefix, Optional<String> account, Map<Str
                 : permissionsBoundary.map(arn -> arn.replaceFirst("::\\d{12}:", "::" + in + ":"));
     }
 
-    /** The same configuration with other vaults. */
     public Config with(List<Vault> others) {
         return new Config(file, prefix, account, tags, permissionsBoundary, egress, vantages, others);
     }
@@ -453,18 +506,5 @@ public record Config(Path file, String prefix, Optional<String> account, Map<Str
 
     public List<Vault> probedVaults() {
         return vaults.stream().filter(Vault::probed).toList();
-    }
-
-    /** What a region that probes is for a vault: home's, the DR side's, or a third one. */
-    public static Vantage.Role role(Vault vault, String region) {
-        if (region.equals(vault.home().region())) {
-            return Vantage.Role.HOME;
-        }
-        return vault.dr().filter(dr -> dr.region().equals(region)).isPresent() ? Vantage.Role.DR : Vantage.Role.WITNESS;
-    }
-
-    /** The first region that probes and is neither home's nor the DR side's. */
-    public Optional<String> witness(Vault vault) {
-        return vantages.keySet().stream().filter(region -> role(vault, region) == Vantage.Role.WITNESS).findFirst();
     }
 }

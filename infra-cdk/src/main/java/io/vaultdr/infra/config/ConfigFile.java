@@ -27,7 +27,6 @@ import java.util.TreeMap;
 
 /** Reads a configuration file. It is YAML, and all its mistakes are reported at once. */
 public final class ConfigFile {
-    /** The result of reading a file. */
     public sealed interface Loaded {
         record Good(Config config) implements Loaded {}
 

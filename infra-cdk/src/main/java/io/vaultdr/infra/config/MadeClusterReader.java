@@ -32,7 +32,7 @@ final class MadeClusterReader {
     private static final int TAKEN = 6;
 
     /** From this version on, OpenBao needs a plugin to unseal by KMS. */
-    private static final Version PLUGIN_SINCE = new Version(2, 7, 0, "2.7.0");
+    private static final Version PLUGIN_SINCE = new Version("2.7.0");
 
     private MadeClusterReader() {}
 
@@ -234,20 +234,17 @@ final class MadeClusterReader {
 
     private static void edition(Vault vault, Servers servers, Section section) {
         boolean openBao = vault.edition() == Edition.OPENBAO;
-        if (openBao && servers.awsLogin().isPresent()) {
-            section.mistake("cluster.awsLogin", "a login by AWS roles",
-                    "none: OpenBao has no such auth method built in; its functions log in by AppRole");
-        }
-        if (openBao && servers.licence().isPresent()) {
-            section.mistake("cluster.licence", servers.licence().orElseThrow(), "none: OpenBao takes no licence");
-        }
+        section.mistakeIf(openBao && servers.awsLogin().isPresent(), "cluster.awsLogin", "a login by AWS roles",
+                "none: OpenBao has no such auth method built in; its functions log in by AppRole");
+        section.mistakeIf(openBao && servers.licence().isPresent(), "cluster.licence", servers.licence().orElse(""),
+                "none: OpenBao takes no licence");
         for (Side side : vault.madeSides()) {
             Server server = vault.cluster(side).made().orElseThrow().server();
             vault.edition()
                     .tooOld(server.version().toString())
                     .ifPresent(why -> section.mistake("cluster", "server.version: " + why,
                             vault.edition().oldest() + " or newer"));
-            section.mistakeIf(openBao && server.sealPlugin().isEmpty() && server.version().compareTo(PLUGIN_SINCE) >= 0,
+            section.mistakeIf(openBao && server.sealPlugin().isEmpty() && !server.version().olderThan(PLUGIN_SINCE),
                     "cluster", "server OpenBao " + server.version() + " without sealPlugin",
                     "server.sealPlugin: { key, sha256 } of openbao-plugin-kms-aws: from 2.7 on OpenBao"
                             + " unseals by KMS only with it");
@@ -257,7 +254,7 @@ final class MadeClusterReader {
     private static void bothSides(Vault vault, Side earlier, Side later, Section section) {
         MadeCluster first = vault.cluster(earlier).made().orElseThrow();
         MadeCluster second = vault.cluster(later).made().orElseThrow();
-        section.mistakeIf(second.server().version().compareTo(first.server().version()) < 0, later.toString(),
+        section.mistakeIf(second.server().version().olderThan(first.server().version()), later.toString(),
                 "cluster.server " + second.server().version(), first.server().version()
                         + " or newer, as home is: an older server may not understand what a newer one has stored");
         first.subnets()

@@ -44,17 +44,14 @@ public record Names(String prefix, VaultId vault, String account, Map<String, St
         return "arn:aws:" + service + ":" + region + ":" + account + ":" + resource;
     }
 
-    /** The ARN of an IAM role in this account. */
     public String iamRole(String name) {
         return "arn:aws:iam::" + account + ":role/" + name;
     }
 
-    /** The ledger's table. */
     public String table() {
         return of("ledger");
     }
 
-    /** The state machine of the failover. */
     public String stateMachine() {
         return of("failover");
     }
@@ -78,7 +75,6 @@ public record Names(String prefix, VaultId vault, String account, Map<String, St
         return owner(region).equals(account);
     }
 
-    /** The snapshot bucket of a region. */
     public String snapshots(String region) {
         return existing.containsKey(region)
                 ? existing.get(region).bucket()

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  */
 public record ValueFormat<T>(UnaryOperator<String> form, String example, Function<String, Optional<T>> parse,
         UnaryOperator<String> repair) {
-    private static final Pattern DURATION = Pattern.compile("([1-9][0-9]{0,5}) ?(s|m|h|d)");
+    private static final Pattern DURATION = Pattern.compile("(0(?=s)|[1-9][0-9]{0,5}) ?(s|m|h|d)");
     private static final Pattern SIZE = Pattern.compile("([1-9][0-9]{0,5}) ?(MiB|GiB)");
 
     /** The regions of the partition {@code aws}, which all ARNs of the stacks name. */
@@ -204,7 +204,8 @@ public record ValueFormat<T>(UnaryOperator<String> form, String example, Functio
         return seconds != 0 && seconds % 60 == 0 ? seconds / 60 + "m" : seconds + "s";
     }
 
-    private static String written(Enum<?> value) {
+    /** The name of an enum as a configuration file has it. */
+    public static String written(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
@@ -249,22 +250,12 @@ public record ValueFormat<T>(UnaryOperator<String> form, String example, Functio
                 : read;
     }
 
+    /** Reads {@code 15m}, or {@code PT15M} as in ISO 8601. */
     private static Optional<Duration> duration(String text) {
-        if (text.equals("0s")) {
-            return Optional.of(Duration.ZERO);
-        }
-        Matcher matcher = DURATION.matcher(text);
-        if (matcher.matches()) {
-            long count = Long.parseLong(matcher.group(1));
-            return Optional.of(switch (matcher.group(2)) {
-                case "s" -> Duration.ofSeconds(count);
-                case "m" -> Duration.ofMinutes(count);
-                case "h" -> Duration.ofHours(count);
-                default -> Duration.ofDays(count);
-            });
-        }
+        Matcher usual = DURATION.matcher(text);
         try {
-            return Optional.of(Duration.parse(text));
+            return Optional.of(Duration
+                    .parse(usual.matches() ? usual.replaceFirst(text.endsWith("d") ? "P$1$2" : "PT$1$2") : text));
         } catch (DateTimeParseException e) {
             return Optional.empty();
         }

@@ -15,14 +15,12 @@ import io.vaultdr.model.VaultId;
 import io.vaultdr.runtime.VaultSettings.Edition;
 import io.vaultdr.runtime.VaultSettings.Failover.Strategy;
 import io.vaultdr.runtime.VaultSettings.Stage;
-import io.vaultdr.runtime.VaultSettings.Vantage;
 
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -46,7 +44,7 @@ record VaultReader(Path file, String prefix, Optional<String> account, Map<Strin
                 .or(() -> dr.or(() -> spread.map(Config.ActiveActive::second)).map(Cluster::region));
         Optional<String> copyAccount = section.optional("copyAccount", ValueFormat.ACCOUNT);
         copyAccount.ifPresent(copy -> copyAccount(copy, copyTo));
-        String name = edition.name().toLowerCase(Locale.ROOT);
+        String name = ValueFormat.written(edition);
         Service service = section.orDefaults("service",
                 it -> new Service(it.optional("unit", ValueFormat.UNIT).orElse(name),
                         it.optional("dataDirectory", ValueFormat.DIRECTORY).orElse("/opt/" + name + "/data")));
@@ -62,7 +60,7 @@ record VaultReader(Path file, String prefix, Optional<String> account, Map<Strin
                 it -> timings(it, stage == Stage.AUTOMATIC && spread.isEmpty(), snapshots));
         BreakGlass breakGlass = section.orDefaults("breakGlass", this::breakGlass);
         List<String> pages = section.list("pages", ValueFormat.PAGE);
-        String since = ", since the stage is " + written(stage);
+        String since = ", since the stage is " + ValueFormat.written(stage);
         if (stage.compareTo(Stage.PROVEN) >= 0) {
             section.needs("prove", Prove.EXPECTED + since);
         }
@@ -72,8 +70,9 @@ record VaultReader(Path file, String prefix, Optional<String> account, Map<Strin
         if (stage.compareTo(Stage.APPROVAL) >= 0 && spread.isEmpty()) {
             section.needs("traffic", "the clients' record" + since);
         }
-        Vault vault = new Vault(id, edition, stage, strategy, clusters.servers(), home, dr, copyTo, copyAccount, false,
-                service, snapshots, prove, goals, traffic, timings, breakGlass, pages, spread);
+        Vault vault = new Vault(new Config.Deployment(prefix, account, vantages), id, edition, stage, strategy,
+                clusters.servers(), home, dr, copyTo, copyAccount, false, service, snapshots, prove, goals, traffic,
+                timings, breakGlass, pages, spread);
         if (section.good()) {
             spread.ifPresentOrElse(it -> ActiveActiveReader.check(vault, it, section), () -> regions(vault));
             if (section.good()) {
@@ -93,7 +92,7 @@ record VaultReader(Path file, String prefix, Optional<String> account, Map<Strin
         section.mistakeIf(copyTo.isEmpty(), "copyAccount", "'" + copy + "' without copyTo",
                 "copyTo as well: the region of the copy there");
         section.mistakeIf(account.isEmpty(), "copyAccount", "'" + copy + "' without account",
-                "'account' at the top as well: which one is home's mustn't hang on who is signed in");
+                "'account' at the top as well: home's account must not depend on who is signed in");
         account.filter(copy::equals)
                 .ifPresent(same -> section.mistake("copyAccount", "'" + same + "'",
                         "another account than 'account', or no copyAccount"));
@@ -135,15 +134,13 @@ record VaultReader(Path file, String prefix, Optional<String> account, Map<Strin
     /** Checks what a vault needs that is probed. */
     private void probes(Vault vault) {
         String dr = vault.drCluster().region();
-        section.mistakeIf(!vantages.containsKey(dr), "stage", written(vault.stage()) + " without a vantage in " + dr,
-                "'vantages." + dr + ": { vpc, subnets }' at the top: only a vantage there sees whether"
+        String stage = ValueFormat.written(vault.stage());
+        section.mistakeIf(!vantages.containsKey(dr), "stage", stage + " without a region that watches from " + dr,
+                "'vantages." + dr + ": { vpc, subnets }' at the top: only health checks from there show whether"
                         + " the DR side is ready, and without it every failover is held");
-        long outside = vantages.keySet()
-                .stream()
-                .filter(region -> Config.role(vault, region) != Vantage.Role.HOME)
-                .count();
+        int outside = vault.vantagesOutsideHome().size();
         section.mistakeIf(vault.stage() == Stage.AUTOMATIC && outside < 2, "stage",
-                written(vault.stage()) + " with " + outside + " vantages outside " + vault.home().region(),
+                stage + " with " + outside + " regions that watch from outside " + vault.home().region(),
                 "2 at least under 'vantages': one can't tell a lost region from a lost link");
         section.mistakeIf(vault.timings().snapshotMaxAge().compareTo(vault.snapshots().every()) <= 0, "timings",
                 "snapshotMaxAge " + ValueFormat.written(vault.timings().snapshotMaxAge()),
@@ -177,9 +174,5 @@ record VaultReader(Path file, String prefix, Optional<String> account, Map<Strin
                 section.duration("approvalTimeout", MINUTE, DAY, Duration.ofHours(1)),
                 section.duration("acceptedLoss", Duration.ZERO, DAY, snapshots.every()),
                 section.duration("snapshotMaxAge", MINUTE, Duration.ofDays(7), snapshots.every().multipliedBy(3)));
-    }
-
-    private static String written(Stage stage) {
-        return stage.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -29,8 +29,8 @@ public final class VaultSettingsMaker {
      *
      * @param topicArn the topic that the functions page by
      */
-    public static VaultSettings settings(Config config, Vault vault, String topicArn) {
-        Names names = names(config, vault);
+    public static VaultSettings settings(Vault vault, String topicArn) {
+        Names names = vault.names();
         return new VaultSettings(vault.id(), vault.edition(), vault.stage(), names.account(),
                 vault.activeActive().isPresent()
                         ? region(vault, Side.HOME, names)
@@ -38,16 +38,13 @@ public final class VaultSettingsMaker {
                 vault.dr().filter(dr -> vault.probed()).map(dr -> cluster(dr, made(vault, names))),
                 vault.bucketRegions().stream().map(region -> snapshots(names, region)).toList(),
                 vault.probed()
-                        ? config.vantages()
-                                .keySet()
+                        ? vault.vantages()
                                 .stream()
-                                .map(region -> new VaultSettings.Vantage(region, Config.role(vault, region)))
+                                .map(region -> new VaultSettings.Vantage(region, vault.role(region)))
                                 .toList()
                         : List.of(),
                 vault.probed() ? Optional.of(failover(vault, names)) : Optional.empty(),
-                vault.traffic()
-                        .filter(traffic -> vault.probed())
-                        .map(traffic -> traffic(config, vault, traffic, names)),
+                vault.traffic().filter(traffic -> vault.probed()).map(traffic -> traffic(vault, traffic, names)),
                 Slots.DEFAULT_LENGTH, vault.snapshots().every(), topicArn,
                 vault.activeActive().map(it -> activeActive(vault, it, names)));
     }
@@ -73,9 +70,9 @@ public final class VaultSettingsMaker {
     }
 
     /** The settings of functions that restore snapshots in isolation. */
-    public static ProofSettings proof(Config config, Vault any) {
+    public static ProofSettings proof(Vault any) {
         Vault vault = any.there();
-        Names names = names(config, vault);
+        Names names = vault.names();
         Prove prove = vault.proving().orElseThrow();
         String region = vault.proofRegion();
         return new ProofSettings(snapshots(names, region), artifact(names, region, prove.server()),
@@ -102,9 +99,8 @@ public final class VaultSettingsMaker {
                 artifact.sha256());
     }
 
-    /** The settings of drills. */
-    public static DrillSettings drill(Config config, Vault vault) {
-        Names names = names(config, vault);
+    public static DrillSettings drill(Vault vault) {
+        Names names = vault.names();
         String region = vault.drillRegion();
         return new DrillSettings(new VaultSettings.Bucket(region, names.drills(region), names.account()),
                 names.arn("kms", region, names.drillKeyAlias()),
@@ -114,8 +110,8 @@ public final class VaultSettingsMaker {
     }
 
     /** The settings of the function that boots a drill's own cluster. */
-    public static ClusterDrillSettings drillCluster(Config config, Vault vault) {
-        Names names = names(config, vault);
+    public static ClusterDrillSettings drillCluster(Vault vault) {
+        Names names = vault.names();
         VaultSettings.Cluster dr = cluster(vault.drCluster());
         return new ClusterDrillSettings(
                 new VaultSettings.Cluster(dr.region(), dr.address(), dr.nodes(), dr.serverName(), dr.login(),
@@ -126,17 +122,6 @@ public final class VaultSettingsMaker {
 
     private static String takeSnapshot(Names names, String region) {
         return names.functionArn(region, "take-snapshot") + ":live";
-    }
-
-    /** The names of a vault's resources, for stacks in its account: home's, or that of {@link Vault#there}. */
-    public static Names names(Config config, Vault vault) {
-        String home = config.account().orElseThrow();
-        String copy = vault.copyAccount().orElse(home);
-        Map<String, String> owners = new TreeMap<>();
-        owners.put(vault.home().region(), home);
-        vault.copyTo().ifPresent(region -> owners.put(region, copy));
-        return new Names(config.prefix(), vault.id(), vault.inCopyAccount() ? copy : home, owners,
-                vault.snapshots().existing());
     }
 
     private static VaultSettings.Bucket snapshots(Names names, String region) {
@@ -177,17 +162,17 @@ public final class VaultSettingsMaker {
     }
 
     /** The traffic flags that are objects. Fence marks a quarantine beside them, and nodes look for it there. */
-    public static Stream<VaultSettings.Flag.InBucket> flagBuckets(Config config, Vault vault) {
-        return settings(config, vault, "").traffic()
+    public static Stream<VaultSettings.Flag.InBucket> flagBuckets(Vault vault) {
+        return settings(vault, "").traffic()
                 .stream()
                 .flatMap(traffic -> traffic.flags().stream())
                 .filter(VaultSettings.Flag.InBucket.class::isInstance)
                 .map(VaultSettings.Flag.InBucket.class::cast);
     }
 
-    private static VaultSettings.Traffic traffic(Config config, Vault vault, Config.Traffic traffic, Names names) {
+    private static VaultSettings.Traffic traffic(Vault vault, Config.Traffic traffic, Names names) {
         List<String> regions = new ArrayList<>(List.of(vault.drCluster().region()));
-        config.witness(vault).ifPresent(regions::add);
+        vault.witness().ifPresent(regions::add);
         return new VaultSettings.Traffic(traffic.zone(), traffic.name(), names.of("home"), names.of("dr"),
                 regions.stream().map(region -> flag(traffic.flag(), region, names)).toList());
     }

@@ -16,24 +16,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Explains why a text isn't YAML. The parser's own messages only say what it was looking for. */
-final class YamlSyntax {
+record YamlSyntax(String text, List<String> lines) {
     private static final Pattern ENTRY = Pattern.compile("\\s*(?:- +)?([\\w.-]+:)(?: .*)?");
 
     private static final List<ScalarStyle> QUOTED = List.of(ScalarStyle.SINGLE_QUOTED, ScalarStyle.DOUBLE_QUOTED);
-
-    private final List<String> lines;
-    private final String text;
-
-    private YamlSyntax(String text) {
-        this.text = text;
-        this.lines = text.lines().toList();
-    }
 
     /** The mistake at which the parser stopped. */
     static ConfigMistake mistake(String text, YAMLException stopped) {
         return switch (stopped) {
             case MarkedYAMLException marked when marked.getProblemMark() != null ->
-                new YamlSyntax(text).mistake(marked, marked.getProblemMark());
+                new YamlSyntax(text, text.lines().toList()).mistake(marked, marked.getProblemMark());
             case ReaderException unreadable ->
                 new ConfigMistake(
                         Math.toIntExact(

@@ -3,10 +3,13 @@ package io.vaultdr.infra.construct;
 import io.vaultdr.infra.config.Names;
 import io.vaultdr.model.Runbook;
 
+import software.amazon.awscdk.services.cloudwatch.Alarm;
+import software.amazon.awscdk.services.cloudwatch.CfnAlarm;
 import software.amazon.awscdk.services.cloudwatch.ComparisonOperator;
 import software.amazon.awscdk.services.cloudwatch.IMetric;
 import software.amazon.awscdk.services.cloudwatch.MetricOptions;
 import software.amazon.awscdk.services.cloudwatch.TreatMissingData;
+import software.constructs.Construct;
 
 import java.time.Duration;
 import java.util.function.Function;
@@ -14,15 +17,18 @@ import java.util.function.Supplier;
 
 /** When an alarm pages. Unless it is changed: as soon as the metric is 1 or more. Missing data counts as good. */
 public final class AlarmRule {
-    final String name;
-    final String description;
-    final Supplier<? extends IMetric> metric;
-    String runbook;
-    ComparisonOperator comparison = ComparisonOperator.GREATER_THAN_OR_EQUAL_TO_THRESHOLD;
-    double threshold = 1;
-    int periods = 1;
-    TreatMissingData missing = TreatMissingData.NOT_BREACHING;
-    Duration quiet = Duration.ZERO;
+    /** The longest that CloudWatch lets an alarm wait for its first datapoint. */
+    private static final int LONGEST_WARM_UP_MINUTES = 2_880;
+
+    private final String name;
+    private final String description;
+    private final Supplier<? extends IMetric> metric;
+    private String runbook;
+    private ComparisonOperator comparison = ComparisonOperator.GREATER_THAN_OR_EQUAL_TO_THRESHOLD;
+    private double threshold = 1;
+    private int periods = 1;
+    private TreatMissingData missing = TreatMissingData.NOT_BREACHING;
+    private Duration quiet = Duration.ZERO;
 
     /**
      * Makes a rule.
@@ -55,10 +61,7 @@ public final class AlarmRule {
         boolean often = every.compareTo(Duration.ofHours(1)) <= 0;
         long silence = Math.max(5, often ? every.toMinutes() * 2 : every.toMinutes() + 120);
         int period = often ? 5 : 60;
-        return new AlarmRule(name, runbook, description,
-                () -> count
-                        .apply(MetricOptions.builder().period(CdkDurations.minutes(period)).statistic("Sum").build()))
-                .below(1)
+        return new AlarmRule(name, runbook, description, () -> count.apply(Metrics.sum(period))).below(1)
                 .periods(Math.toIntExact(Math.ceilDiv(silence, period)))
                 // Until the rest of the stack is there, nothing can happen either.
                 .withoutData(Duration.ofMinutes(Math.max(15, silence)));
@@ -104,5 +107,25 @@ public final class AlarmRule {
     public AlarmRule stays() {
         missing = TreatMissingData.IGNORE;
         return this;
+    }
+
+    /** Makes the alarm without actions. {@link PagingTopic#alarm} makes one that pages. */
+    public Alarm create(Construct scope, String id) {
+        Alarm alarm = Alarm.Builder.create(scope, id)
+                .alarmName(name)
+                .alarmDescription(PagingTopic.described(description, runbook))
+                .metric(metric.get())
+                .comparisonOperator(comparison)
+                .threshold(threshold)
+                .evaluationPeriods(periods)
+                .datapointsToAlarm(periods)
+                .treatMissingData(missing)
+                .build();
+        if (alarm.getNode().getDefaultChild() instanceof CfnAlarm plain && quiet.toMinutes() > 0) {
+            // The CDK has no property for it yet.
+            plain.addPropertyOverride("WarmUpConfiguration.WarmUpPeriodDurationInMinutes",
+                    Math.min(LONGEST_WARM_UP_MINUTES, quiet.toMinutes()));
+        }
+        return alarm;
     }
 }

@@ -36,7 +36,6 @@ public final class Buckets {
         return bucket;
     }
 
-    /** The default retention of an object lock. */
     public static ObjectLockRetention retention(Lock lock) {
         Duration days = Duration.days(lock.days());
         return switch (lock.mode()) {

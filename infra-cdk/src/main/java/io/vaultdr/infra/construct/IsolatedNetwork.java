@@ -3,7 +3,6 @@ package io.vaultdr.infra.construct;
 import io.vaultdr.infra.config.Names;
 import io.vaultdr.infra.iam.Permission;
 
-import software.amazon.awscdk.RemovalPolicy;
 import software.amazon.awscdk.services.ec2.CfnSubnet;
 import software.amazon.awscdk.services.ec2.FlowLogDestination;
 import software.amazon.awscdk.services.ec2.FlowLogOptions;
@@ -18,7 +17,6 @@ import software.amazon.awscdk.services.ec2.Peer;
 import software.amazon.awscdk.services.ec2.Port;
 import software.amazon.awscdk.services.ec2.SecurityGroup;
 import software.amazon.awscdk.services.ec2.SubnetConfiguration;
-import software.amazon.awscdk.services.ec2.SubnetSelection;
 import software.amazon.awscdk.services.ec2.SubnetType;
 import software.amazon.awscdk.services.ec2.Vpc;
 import software.amazon.awscdk.services.ec2.VpcEndpoint;
@@ -26,14 +24,11 @@ import software.amazon.awscdk.services.iam.AnyPrincipal;
 import software.amazon.awscdk.services.iam.IRole;
 import software.amazon.awscdk.services.iam.PolicyStatement;
 import software.amazon.awscdk.services.logs.LogGroup;
-import software.amazon.awscdk.services.logs.RetentionDays;
 import software.constructs.Construct;
 
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Supplier;
 
 /**
  * A network without a way out, for restored copies of a server: a copy that reaches a database would revoke the leases
@@ -45,6 +40,9 @@ import java.util.function.Supplier;
 public final class IsolatedNetwork extends Construct {
     /** Its addresses, which nothing outside sees. */
     public static final String RANGE = "10.0.0.0/24";
+
+    /** The services that have gateway endpoints, which cost nothing. */
+    private static final List<String> FREE = List.of("dynamodb", "s3");
 
     private final Vpc vpc;
 
@@ -76,11 +74,7 @@ public final class IsolatedNetwork extends Construct {
                 plain.setAvailabilityZoneId(zone(region));
             }
         }
-        LogGroup log = LogGroup.Builder.create(this, "Log")
-                .logGroupName("/vault-dr/" + refused)
-                .retention(RetentionDays.THREE_MONTHS)
-                .removalPolicy(RemovalPolicy.DESTROY)
-                .build();
+        LogGroup log = VaultDrStack.log(this, "/vault-dr/" + refused);
         Permission write = Permission.onPattern(names.arn("logs", region, "log-group:/vault-dr/" + refused + ":*"),
                 "Each interface writes a stream of its own", "logs:CreateLogStream", "logs:PutLogEvents",
                 "logs:DescribeLogStreams");
@@ -94,7 +88,7 @@ public final class IsolatedNetwork extends Construct {
         endpoints(names, callers);
     }
 
-    /** Logs and metrics of functions need none: they leave by Lambda itself. */
+    /** Makes an endpoint for each service that is called. Logs and metrics of functions leave by Lambda itself. */
     private void endpoints(Names names, List<Permission> callers) {
         SecurityGroup inside = SecurityGroup.Builder.create(this, "Inside")
                 .description("Endpoints, for whoever stands in this network")
@@ -102,35 +96,29 @@ public final class IsolatedNetwork extends Construct {
                 .allowAllOutbound(false)
                 .build();
         inside.addIngressRule(Peer.ipv4(RANGE), Port.tcp(443), "from inside");
-        Map<String, GatewayVpcEndpointAwsService> free = Map.of("S3", GatewayVpcEndpointAwsService.S3, "DynamoDb",
-                GatewayVpcEndpointAwsService.DYNAMODB);
-        Map<String, InterfaceVpcEndpointAwsService> paid = Map.of("AutoScaling",
-                InterfaceVpcEndpointAwsService.AUTOSCALING, "Ec2", InterfaceVpcEndpointAwsService.EC2, "Kms",
-                InterfaceVpcEndpointAwsService.KMS, "SecretsManager", InterfaceVpcEndpointAwsService.SECRETS_MANAGER,
-                "Ssm", InterfaceVpcEndpointAwsService.SSM, "SsmMessages", InterfaceVpcEndpointAwsService.SSM_MESSAGES);
-        new TreeMap<>(free).forEach((id, service) -> policy(names, callers, id,
-                () -> vpc.addGatewayEndpoint(id, GatewayVpcEndpointOptions.builder().service(service).build())));
-        new TreeMap<>(paid).forEach((id, service) -> policy(names, callers, id,
-                () -> vpc.addInterfaceEndpoint(id,
-                        InterfaceVpcEndpointOptions.builder()
-                                .service(service)
-                                .open(false)
-                                .securityGroups(List.of(inside))
-                                .build())));
-    }
-
-    /** Makes the endpoint of a service, if somebody calls that, and permits the same calls there. */
-    private static void policy(Names names, List<Permission> callers, String id,
-            Supplier<? extends VpcEndpoint> endpoint) {
-        String service = id.toLowerCase(Locale.ROOT);
-        List<Permission> calls = callers.stream()
-                .filter(it -> it.services().contains(service))
-                .map(it -> it.of(service))
-                .distinct()
-                .toList();
-        if (!calls.isEmpty()) {
-            VpcEndpoint made = endpoint.get();
-            calls.forEach(it -> made.addToPolicy(PolicyStatement.Builder.create()
+        for (String id : List.of("DynamoDb", "S3", "AutoScaling", "Ec2", "Kms", "SecretsManager", "Ssm",
+                "SsmMessages")) {
+            String service = id.toLowerCase(Locale.ROOT);
+            List<Permission> calls = callers.stream()
+                    .filter(it -> it.services().contains(service))
+                    .map(it -> it.of(service))
+                    .distinct()
+                    .toList();
+            if (calls.isEmpty()) {
+                continue;
+            }
+            VpcEndpoint endpoint = FREE.contains(service)
+                    ? vpc.addGatewayEndpoint(id,
+                            GatewayVpcEndpointOptions.builder()
+                                    .service(new GatewayVpcEndpointAwsService(service))
+                                    .build())
+                    : vpc.addInterfaceEndpoint(id,
+                            InterfaceVpcEndpointOptions.builder()
+                                    .service(new InterfaceVpcEndpointAwsService(service))
+                                    .open(false)
+                                    .securityGroups(List.of(inside))
+                                    .build());
+            calls.forEach(it -> endpoint.addToPolicy(PolicyStatement.Builder.create()
                     .principals(List.of(new AnyPrincipal()))
                     .actions(it.actions())
                     .resources(it.resources())
@@ -157,9 +145,5 @@ public final class IsolatedNetwork extends Construct {
 
     public Vpc vpc() {
         return vpc;
-    }
-
-    public SubnetSelection subnets() {
-        return SubnetSelection.builder().subnetType(SubnetType.PRIVATE_ISOLATED).build();
     }
 }

@@ -5,7 +5,6 @@ import io.vaultdr.model.Runbook;
 
 import software.amazon.awscdk.Stack;
 import software.amazon.awscdk.services.cloudwatch.Alarm;
-import software.amazon.awscdk.services.cloudwatch.CfnAlarm;
 import software.amazon.awscdk.services.cloudwatch.MetricOptions;
 import software.amazon.awscdk.services.cloudwatch.actions.SnsAction;
 import software.amazon.awscdk.services.events.EventPattern;
@@ -30,18 +29,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The topic that pages people, with the alarms and events that publish to it. */
-public final class PagingTopic {
-    /** The longest that CloudWatch lets an alarm wait for its first datapoint. */
-    private static final int LONGEST_WARM_UP_MINUTES = 2_880;
-
-    private final ITopic topic;
-    private final String arn;
-
-    private PagingTopic(ITopic topic, String arn) {
-        this.topic = topic;
-        this.arn = arn;
-    }
-
+public record PagingTopic(ITopic topic, String arn) {
     /** Makes the topic, and subscribes mail addresses and https URLs to it. */
     public static PagingTopic create(Construct scope, String name, List<String> receivers) {
         Topic topic = Topic.Builder.create(scope, "Pages").topicName(name).enforceSsl(true).build();
@@ -69,10 +57,6 @@ public final class PagingTopic {
     /** The topic that another stack of the same region makes. */
     public static PagingTopic named(Construct scope, String arn) {
         return new PagingTopic(Topic.fromTopicArn(scope, "Pages", arn), arn);
-    }
-
-    public String arn() {
-        return arn;
     }
 
     /**
@@ -115,29 +99,14 @@ public final class PagingTopic {
     }
 
     /** Makes an alarm that pages when it is raised and when it ends. */
-    public Alarm alarm(Construct scope, String id, AlarmRule rule) {
-        Alarm alarm = Alarm.Builder.create(scope, id)
-                .alarmName(rule.name)
-                .alarmDescription(described(rule.description, rule.runbook))
-                .metric(rule.metric.get())
-                .comparisonOperator(rule.comparison)
-                .threshold(rule.threshold)
-                .evaluationPeriods(rule.periods)
-                .datapointsToAlarm(rule.periods)
-                .treatMissingData(rule.missing)
-                .build();
+    public void alarm(Construct scope, String id, AlarmRule rule) {
+        Alarm alarm = rule.create(scope, id);
         alarm.addAlarmAction(new SnsAction(topic));
         alarm.addOkAction(new SnsAction(topic));
-        if (alarm.getNode().getDefaultChild() instanceof CfnAlarm plain && rule.quiet.toMinutes() > 0) {
-            // The CDK has no property for it yet.
-            plain.addPropertyOverride("WarmUpConfiguration.WarmUpPeriodDurationInMinutes",
-                    Math.min(LONGEST_WARM_UP_MINUTES, rule.quiet.toMinutes()));
-        }
-        return alarm;
     }
 
     /** The text of a page: what is wrong, and where to read what to do. */
-    public static String described(String description, String runbook) {
+    static String described(String description, String runbook) {
         return description + " Runbook: " + Runbook.of(runbook);
     }
 

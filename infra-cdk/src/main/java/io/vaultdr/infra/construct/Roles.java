@@ -4,8 +4,8 @@ import io.github.cdklabs.cdknag.NagPackSuppression;
 import io.github.cdklabs.cdknag.NagSuppressions;
 import io.vaultdr.infra.iam.Permission;
 
+import software.amazon.awscdk.services.iam.CfnInstanceProfile;
 import software.amazon.awscdk.services.iam.IPrincipal;
-import software.amazon.awscdk.services.iam.IRole;
 import software.amazon.awscdk.services.iam.PolicyDocument;
 import software.amazon.awscdk.services.iam.PolicyStatement;
 import software.amazon.awscdk.services.iam.Role;
@@ -54,9 +54,12 @@ public final class Roles {
         return role;
     }
 
-    /** The role by which a schedule or an event starts executions of a state machine. */
-    public static IRole startsMachine(Construct scope, String name, String machineArn) {
-        return role(scope, "DryRunRole", name, "events.amazonaws.com",
-                List.of(Permission.on(machineArn, "states:StartExecution"))).withoutPolicyUpdates();
+    /** Makes a role for instances, and its instance profile of the same name. */
+    public static CfnInstanceProfile instanceProfile(Construct scope, String name, List<Permission> permissions) {
+        Role role = role(scope, "Role", name, "ec2.amazonaws.com", permissions);
+        return CfnInstanceProfile.Builder.create(scope, "Profile")
+                .instanceProfileName(name)
+                .roles(List.of(role.getRoleName()))
+                .build();
     }
 }

@@ -3,20 +3,13 @@ package io.vaultdr.infra.construct;
 import software.amazon.awscdk.services.ssm.CfnDocument;
 import software.constructs.Construct;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * SSM documents, which run scripts on servers. Running one twice has the same result as once.
- */
+/** SSM documents, which run scripts on servers. Running one twice has the same result as once. */
 public final class ServerDocument {
-    private static final String READER = "/io/vaultdr/infra/node/configuration.py";
 
     private ServerDocument() {}
 
@@ -85,21 +78,14 @@ public final class ServerDocument {
     }
 
     private static List<String> reader(String arguments) {
-        try (InputStream in = ServerDocument.class.getResourceAsStream(READER)) {
-            if (in == null) {
-                throw new IllegalStateException(READER + " is not on the class path");
-            }
-            List<String> script = new ArrayList<>();
-            // On servers that the CDK app didn't make, Python may have another name or be missing.
-            script.add("python=$(command -v python3 || command -v /usr/libexec/platform-python) || {");
-            script.addAll(List.of("  echo \"The server's configuration can't be read: python3 isn't installed\" >&2",
-                    "  exit 1", "}", "\"$python\" - " + arguments + " <<'END'"));
-            script.addAll(new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList());
-            script.add("END");
-            return script;
-        } catch (IOException e) {
-            throw new UncheckedIOException("read " + READER, e);
-        }
+        // On servers that the CDK app didn't make, Python may have another name or be missing.
+        List<String> script = new ArrayList<>(
+                List.of("python=$(command -v python3 || command -v /usr/libexec/platform-python) || {",
+                        "  echo \"The server's configuration can't be read: python3 isn't installed\" >&2", "  exit 1",
+                        "}", "\"$python\" - " + arguments + " <<'END'"));
+        script.addAll(LocalFiles.resource("node/configuration.py").lines().toList());
+        script.add("END");
+        return script;
     }
 
     private static void document(Construct scope, String id, String name, String description, List<String> script) {

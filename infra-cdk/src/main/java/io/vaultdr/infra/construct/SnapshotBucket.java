@@ -19,18 +19,18 @@ import software.constructs.Construct;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The snapshots' bucket of one region with its key. Both outlive the stack. No lifecycle rule deletes a snapshot: only
  * Retention does, since it knows which ones are proven.
  */
 public final class SnapshotBucket extends Construct {
-    private final Key key;
-    private final Bucket bucket;
-
-    public SnapshotBucket(Construct scope, String id, Names names, String region, Snapshots snapshots) {
+    /** {@code grants} let roles of another account in. */
+    public SnapshotBucket(Construct scope, String id, Names names, String region, Snapshots snapshots,
+            Optional<CopyGrants> grants) {
         super(scope, id);
-        key = Key.Builder.create(this, "Key")
+        Key key = Key.Builder.create(this, "Key")
                 .description("Encrypts the snapshots of " + names.vault() + " in " + region)
                 .enableKeyRotation(true)
                 .removalPolicy(RemovalPolicy.RETAIN_ON_UPDATE_OR_DELETE)
@@ -48,17 +48,15 @@ public final class SnapshotBucket extends Construct {
                 .lifecycleRules(rules);
         snapshots.lock()
                 .ifPresent(lock -> builder.objectLockEnabled(true).objectLockDefaultRetention(Buckets.retention(lock)));
-        bucket = Buckets.build(builder);
+        Bucket bucket = Buckets.build(builder);
         // Bucket's own property for it would add a function that sets it.
         if (bucket.getNode().getDefaultChild() instanceof CfnBucket plain) {
             plain.addPropertyOverride("NotificationConfiguration.EventBridgeConfiguration.EventBridgeEnabled", true);
         }
-    }
-
-    /** Lets roles of another account in. */
-    public void grant(CopyGrants grants) {
-        grants.ofBucket().forEach(bucket::addToResourcePolicy);
-        grants.ofKey().forEach(key::addToResourcePolicy);
+        grants.ifPresent(it -> {
+            it.ofBucket().forEach(bucket::addToResourcePolicy);
+            it.ofKey().forEach(key::addToResourcePolicy);
+        });
     }
 
     /** Moves what Retention has tagged to the colder class, at once: Retention has waited already. */

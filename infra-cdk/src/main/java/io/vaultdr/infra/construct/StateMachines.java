@@ -4,10 +4,9 @@ import io.vaultdr.infra.config.Names;
 import io.vaultdr.infra.iam.Permission;
 import io.vaultdr.infra.iam.Permissions;
 
-import software.amazon.awscdk.RemovalPolicy;
+import software.amazon.awscdk.services.events.targets.SfnStateMachine;
 import software.amazon.awscdk.services.lambda.IFunction;
 import software.amazon.awscdk.services.logs.LogGroup;
-import software.amazon.awscdk.services.logs.RetentionDays;
 import software.amazon.awscdk.services.stepfunctions.CatchProps;
 import software.amazon.awscdk.services.stepfunctions.DefinitionBody;
 import software.amazon.awscdk.services.stepfunctions.IChainable;
@@ -33,11 +32,7 @@ public final class StateMachines {
     /** Makes a machine with a log, traces and a role of its own. */
     public static StateMachine create(Construct scope, String region, String name, String comment,
             List<Permission> permissions, Duration timeout, IChainable start) {
-        LogGroup log = LogGroup.Builder.create(scope, "Log")
-                .logGroupName("/aws/vendedlogs/states/" + name)
-                .retention(RetentionDays.THREE_MONTHS)
-                .removalPolicy(RemovalPolicy.DESTROY)
-                .build();
+        LogGroup log = VaultDrStack.log(scope, "/aws/vendedlogs/states/" + name);
         List<Permission> all = Stream.concat(permissions.stream(), Permissions.observedMachine().stream()).toList();
         return StateMachine.Builder.create(scope, "Machine")
                 .stateMachineName(name)
@@ -55,6 +50,15 @@ public final class StateMachines {
                         .includeExecutionData(false)
                         .build())
                 .build();
+    }
+
+    /** The machine as the target of a rule, which starts it by a role named {@code role}. */
+    public static SfnStateMachine.Builder target(Construct scope, StateMachine machine, String role, String arn) {
+        return SfnStateMachine.Builder.create(machine)
+                .role(Roles
+                        .role(scope, "DryRunRole", role, "events.amazonaws.com",
+                                List.of(Permission.on(arn, "states:StartExecution")))
+                        .withoutPolicyUpdates());
     }
 
     /** Lets a machine call functions, by the ends of their names. */

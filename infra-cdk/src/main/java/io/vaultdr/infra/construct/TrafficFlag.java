@@ -18,17 +18,11 @@ import software.amazon.awscdk.services.s3.LifecycleRule;
 import software.amazon.awscdk.services.s3.ObjectOwnership;
 import software.constructs.Construct;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /** A traffic flag in one region: while it is raised, Route 53 sends clients to the DR side. */
 public final class TrafficFlag extends Construct {
-    private static final String RANGES = "/io/vaultdr/infra/route53-health-checkers.txt";
 
     public TrafficFlag(Construct scope, String id, Flag flag) {
         super(scope, id);
@@ -70,14 +64,11 @@ public final class TrafficFlag extends Construct {
 
     /** The published address ranges of Route 53's health checkers. */
     private static List<String> healthCheckers() {
-        try (InputStream ranges = Objects.requireNonNull(TrafficFlag.class.getResourceAsStream(RANGES), RANGES)) {
-            return new String(ranges.readAllBytes(), StandardCharsets.UTF_8).lines()
-                    .map(String::strip)
-                    .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(RANGES, e);
-        }
+        return LocalFiles.resource("route53-health-checkers.txt")
+                .lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .toList();
     }
 
     /**

@@ -6,10 +6,17 @@ import software.amazon.awscdk.App;
 import software.amazon.awscdk.DefaultStackSynthesizer;
 import software.amazon.awscdk.Environment;
 import software.amazon.awscdk.PermissionsBoundary;
+import software.amazon.awscdk.RemovalPolicy;
 import software.amazon.awscdk.Stack;
 import software.amazon.awscdk.StackProps;
 import software.amazon.awscdk.Tags;
+import software.amazon.awscdk.services.logs.LogGroup;
+import software.amazon.awscdk.services.logs.RetentionDays;
+import software.amazon.awscdk.services.ssm.ParameterTier;
+import software.amazon.awscdk.services.ssm.StringParameter;
+import software.constructs.Construct;
 
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -18,26 +25,49 @@ import java.util.List;
  * stack (docs/adr/0031).
  */
 public abstract class VaultDrStack extends Stack {
-    /** A stack in home's account. */
-    protected VaultDrStack(App app, String name, Config config, String region, String description) {
-        this(app, name, config, config.account().orElseThrow(), region, description);
-    }
+    /** The most characters that a parameter of the standard tier holds. */
+    public static final int STANDARD_PARAMETER = 4_096;
+
+    /** What all stacks of one configuration share; {@code zip} holds the functions' code. */
+    public record Synthesis(App app, Config config, Path zip) {}
+
+    public final Synthesis synthesis;
 
     // The CDK adds itself to its parent, and takes tags, while it is constructed.
     @SuppressWarnings("this-escape")
-    protected VaultDrStack(App app, String name, Config config, String account, String region, String description) {
-        super(app, name,
+    protected VaultDrStack(Synthesis synthesis, String name, String account, String region, String description) {
+        super(synthesis.app(), name,
                 StackProps.builder()
                         .stackName(name)
                         .description(description)
                         .env(Environment.builder().account(account).region(region).build())
-                        .permissionsBoundary(config.boundary(account).map(PermissionsBoundary::fromArn).orElse(null))
+                        .permissionsBoundary(
+                                synthesis.config().boundary(account).map(PermissionsBoundary::fromArn).orElse(null))
                         .analyticsReporting(false)
                         .synthesizer(
                                 DefaultStackSynthesizer.Builder.create().generateBootstrapVersionRule(false).build())
                         .build());
-        config.tags().forEach((key, value) -> Tags.of(this).add(key, value));
-        Tags.of(this).add("vault-dr", config.prefix());
+        this.synthesis = synthesis;
+        synthesis.config().tags().forEach((key, value) -> Tags.of(this).add(key, value));
+        Tags.of(this).add("vault-dr", synthesis.config().prefix());
+    }
+
+    /** Makes an SSM parameter that nodes or functions read, in the tier that its length needs. */
+    public static void parameter(Construct scope, String id, String name, String value) {
+        StringParameter.Builder.create(scope, id)
+                .parameterName(name)
+                .stringValue(value)
+                .tier(value.length() > STANDARD_PARAMETER ? ParameterTier.ADVANCED : ParameterTier.STANDARD)
+                .build();
+    }
+
+    /** Makes a log that is kept for three months, and is deleted with its stack. */
+    public static LogGroup log(Construct scope, String name) {
+        return LogGroup.Builder.create(scope, "Log")
+                .logGroupName(name)
+                .retention(RetentionDays.THREE_MONTHS)
+                .removalPolicy(RemovalPolicy.DESTROY)
+                .build();
     }
 
     /**

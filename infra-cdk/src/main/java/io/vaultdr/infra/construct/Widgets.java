@@ -12,18 +12,24 @@ import software.amazon.awscdk.services.cloudwatch.TextWidget;
 import software.amazon.awscdk.services.cloudwatch.YAxisProps;
 
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The widgets of the dashboard: texts in full width, and three graphs in a row. */
 public final class Widgets {
+    private static final Pattern RUNBOOK = Pattern.compile("\\[([a-z-]+)]");
+
     private Widgets() {}
 
-    /** A row with a heading, what to look for, and the runbooks. */
-    public static List<IWidget> text(String heading, String what, String... runbooks) {
+    /** A row with a heading and what to look for. It lists the runbooks that {@code what} names in square brackets. */
+    public static List<IWidget> text(String heading, String what) {
         return List.of(TextWidget.Builder.create()
                 .markdown("## " + heading + "\n" + what + "\n\nRunbooks: "
-                        + Stream.of(runbooks).map(Runbook::of).collect(Collectors.joining(", ")))
+                        + RUNBOOK.matcher(what)
+                                .results()
+                                .map(name -> Runbook.of(name.group(1)))
+                                .distinct()
+                                .collect(Collectors.joining(", ")))
                 .width(24)
                 .height(3)
                 .build());

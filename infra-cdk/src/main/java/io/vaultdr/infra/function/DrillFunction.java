@@ -1,6 +1,5 @@
 package io.vaultdr.infra.function;
 
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.infra.iam.Permission;
@@ -14,9 +13,9 @@ import java.time.Duration;
  * to a locked bucket.
  */
 public final class DrillFunction extends FunctionSpec {
-    public DrillFunction(Config config, Vault vault) {
-        super(config, vault, vault.drillRegion(), "drill", "Runs drills of " + vault.id() + " and reports them");
-        DrillSettings drill = VaultSettingsMaker.drill(config, vault);
+    public DrillFunction(Vault vault) {
+        super(vault, vault.drillRegion(), "drill", "Runs drills of " + vault.id() + " and reports them");
+        DrillSettings drill = VaultSettingsMaker.drill(vault);
         timeout(Duration.ofMinutes(2));
         dryRunDaily();
         may(Permission.on(drill.takeSnapshot(), "lambda:InvokeFunction"));

@@ -1,6 +1,5 @@
 package io.vaultdr.infra.function;
 
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.iam.Permission;
 import io.vaultdr.infra.iam.Permissions;
@@ -13,15 +12,15 @@ import java.util.stream.Stream;
 
 /** Judges the evidence about home each minute. It opens incidents, starts the failover and pages. */
 final class EvaluateFailoverFunction extends FunctionSpec {
-    EvaluateFailoverFunction(Config config, Vault vault) {
-        super(config, vault, vault.drCluster().region(), "evaluate-failover",
+    EvaluateFailoverFunction(Vault vault) {
+        super(vault, vault.drCluster().region(), "evaluate-failover",
                 "Judges the evidence about " + vault.id() + "'s home");
         timeout(Duration.ofSeconds(55));
         every(Duration.ofMinutes(1), Duration.ofSeconds(1));
         concurrency(1);
         on("Unreached", "a region has not reached home for a whole window", "aws.cloudwatch",
                 List.of("CloudWatch Alarm State Change"),
-                Map.of("alarmName", config.vantages().keySet().stream().map(names::unreachedAlarm).toList(), "state",
+                Map.of("alarmName", vault.vantages().stream().map(names::unreachedAlarm).toList(), "state",
                         Map.of("value", List.of("ALARM"))));
         may(Permissions.changeLedger(names, region),
                 Permission.on(names.stateMachineArn(region), "states:StartExecution"),

@@ -1,7 +1,6 @@
 package io.vaultdr.infra.function;
 
 import io.vaultdr.aws.S3FlagBucket;
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Cluster;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.VaultSettingsMaker;
@@ -12,8 +11,8 @@ import java.time.Duration;
 
 /** A step of a failover: stops the server on home's instances, checks that, and marks home as quarantined. */
 final class FenceFunction extends FunctionSpec {
-    FenceFunction(Config config, Vault vault) {
-        super(config, vault, vault.drCluster().region(), "fence", "Cuts clients off the side that no longer serves");
+    FenceFunction(Vault vault) {
+        super(vault, vault.drCluster().region(), "fence", "Cuts clients off the side that no longer serves");
         Cluster home = vault.home();
         timeout(Duration.ofMinutes(2));
         // From the DR region it asks home's nodes whether they still serve.
@@ -23,7 +22,7 @@ final class FenceFunction extends FunctionSpec {
         home.autoScalingGroup()
                 .ifPresent(group -> may(home.region(),
                         Permissions.group(names, home.region(), group, "autoscaling:SuspendProcesses")));
-        VaultSettingsMaker.flagBuckets(config, vault)
+        VaultSettingsMaker.flagBuckets(vault)
                 .forEach(flag -> may(flag.region(),
                         Permission.on("arn:aws:s3:::" + flag.bucket() + "/" + S3FlagBucket.MARK_KEY, "s3:PutObject")));
     }

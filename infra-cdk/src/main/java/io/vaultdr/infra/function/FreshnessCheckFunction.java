@@ -1,6 +1,5 @@
 package io.vaultdr.infra.function;
 
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Prove;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.iam.Permission;
@@ -10,9 +9,8 @@ import java.time.Duration;
 
 /** Reads manifests and reports how old the newest snapshot and the newest proven one are. */
 final class FreshnessCheckFunction extends FunctionSpec {
-    FreshnessCheckFunction(Config config, Vault vault, String region) {
-        super(config, vault, region, "freshness-check",
-                "Reports how old the newest snapshots of " + vault.id() + " are");
+    FreshnessCheckFunction(Vault vault, String region) {
+        super(vault, region, "freshness-check", "Reports how old the newest snapshots of " + vault.id() + " are");
         timeout(Duration.ofSeconds(50));
         every(Duration.ofMinutes(1), Duration.ofMillis(500));
         concurrency(1);

@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * All that is to say about one Lambda function. Each function has a subclass of its name. {@link Functions} says which
+ * The whole description of one Lambda function. Each function has a subclass of its name. {@link Functions} says which
  * stack deploys it. Network paths, costs, quotas and the doctor read it too, so nothing here starts the CDK.
  */
 public abstract class FunctionSpec {
@@ -69,8 +69,8 @@ public abstract class FunctionSpec {
      *
      * @param purpose the end of its name, such as {@code take-snapshot}; the handler is {@code TakeSnapshotHandler}
      */
-    protected FunctionSpec(Config config, Vault vault, String region, String purpose, String description) {
-        this.names = VaultSettingsMaker.names(config, vault);
+    protected FunctionSpec(Vault vault, String region, String purpose, String description) {
+        this.names = vault.names();
         this.region = region;
         this.purpose = purpose;
         this.name = names.of(purpose);
@@ -80,7 +80,7 @@ public abstract class FunctionSpec {
 
     /** A function that all vaults share. */
     protected FunctionSpec(Config config, String region, String purpose, String description) {
-        this.names = VaultSettingsMaker.names(config, config.probedVaults().getFirst());
+        this.names = config.probedVaults().getFirst().names();
         this.region = region;
         this.purpose = purpose;
         this.name = config.prefix() + "-" + purpose;
@@ -149,7 +149,7 @@ public abstract class FunctionSpec {
         }
     }
 
-    /** Allows the function to read the ledger, which a vault has that is probed. */
+    /** Allows the function to read the ledger, if the vault has one. */
     protected final void mayReadLedger(Vault vault) {
         if (vault.probed()) {
             may(vault.drCluster().region(), Permissions.readLedger(names, vault.drCluster().region()));
@@ -157,8 +157,8 @@ public abstract class FunctionSpec {
     }
 
     /** Allows the function to write the vault's logins, except for those in a copy's account. */
-    protected final void mayReplaceLogins(Config config, Vault vault) {
-        for (VaultSetup.Place place : VaultSetup.places(VaultSettingsMaker.settings(config, vault, ""))) {
+    protected final void mayReplaceLogins(Vault vault) {
+        for (VaultSetup.Place place : VaultSetup.places(VaultSettingsMaker.settings(vault, ""))) {
             if (!place.copy()) {
                 may(place.region(), Permissions.logins(names, vault, place.region(), place.login(),
                         "secretsmanager:DescribeSecret", "secretsmanager:PutSecretValue"));
@@ -278,7 +278,7 @@ public abstract class FunctionSpec {
         return alarms.size() + (schedule.isPresent() ? 3 : 2);
     }
 
-    /** Whether it stands in a VPC. */
+    /** Whether it runs in a VPC. */
     public final boolean inVpc() {
         return isolated || network.isPresent();
     }

@@ -1,6 +1,5 @@
 package io.vaultdr.infra.function;
 
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Cluster;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.iam.Permissions;
@@ -9,8 +8,8 @@ import java.time.Duration;
 
 /** A step of a failover: lets the DR cluster's group grow to its full size, and waits until all nodes vote. */
 final class GrowFunction extends FunctionSpec {
-    GrowFunction(Config config, Vault vault) {
-        super(config, vault, vault.drCluster().region(), "grow", "Lets the DR cluster grow to its voters");
+    GrowFunction(Vault vault) {
+        super(vault, vault.drCluster().region(), "grow", "Lets the DR cluster grow to its voters");
         Cluster dr = vault.drCluster();
         timeout(Duration.ofMinutes(15));
         network(dr.network(), dr);

@@ -1,6 +1,5 @@
 package io.vaultdr.infra.function;
 
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Cluster;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.iam.Permissions;
@@ -9,9 +8,8 @@ import java.time.Duration;
 
 /** Watches an active-active cluster from one region. Where the leader is, it replaces the voters of a lost region. */
 final class HealFunction extends FunctionSpec {
-    HealFunction(Config config, Vault vault, Cluster cluster) {
-        super(config, vault, cluster.region(), "heal",
-                "Replaces the voters of a region that " + vault.id() + " has lost");
+    HealFunction(Vault vault, Cluster cluster) {
+        super(vault, cluster.region(), "heal", "Replaces the voters of a region that " + vault.id() + " has lost");
         timeout(Duration.ofMinutes(3));
         beside(vault, cluster);
         every(Duration.ofMinutes(1), Duration.ofSeconds(2));

@@ -1,6 +1,5 @@
 package io.vaultdr.infra.function;
 
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.iam.Permissions;
 
@@ -11,8 +10,8 @@ import java.time.Duration;
  * read them, and wipes nodes whose keys were lost.
  */
 final class InitializeClusterFunction extends FunctionSpec {
-    InitializeClusterFunction(Config config, Vault vault) {
-        super(config, vault, vault.home().region(), "initialize-cluster",
+    InitializeClusterFunction(Vault vault) {
+        super(vault, vault.home().region(), "initialize-cluster",
                 "Sets up " + vault.id() + " once, then reports drift");
         timeout(Duration.ofMinutes(5));
         beside(vault, vault.home());
@@ -24,7 +23,7 @@ final class InitializeClusterFunction extends FunctionSpec {
         }
         may(Permissions.secret(names, region, names.initialisation(), "secretsmanager:GetSecretValue",
                 "secretsmanager:PutSecretValue"));
-        mayReplaceLogins(config, vault);
+        mayReplaceLogins(vault);
         may(Permissions.readSecret(names, region, vault.home().login() + "/configure"));
         vault.whole(vault.home())
                 .forEach(it -> may(it.region(), Permissions.run(names, it.region(), it.instanceTag(), "wipe")));

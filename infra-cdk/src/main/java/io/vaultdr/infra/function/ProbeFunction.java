@@ -5,7 +5,6 @@ import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Cluster;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.Names;
-import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.infra.iam.Permission;
 import io.vaultdr.infra.iam.Permissions;
 
@@ -33,7 +32,7 @@ public final class ProbeFunction extends FunctionSpec {
         every(Duration.ofMinutes(1), Duration.ofMinutes(1));
         concurrency(2);
         List<String> ledgers = vaults.stream()
-                .map(vault -> ledger(VaultSettingsMaker.names(config, vault), vault.drCluster().region()))
+                .map(vault -> ledger(vault.names(), vault.drCluster().region()))
                 .distinct()
                 .toList();
         for (String dr : vaults.stream().map(vault -> vault.drCluster().region()).distinct().toList()) {
@@ -44,7 +43,7 @@ public final class ProbeFunction extends FunctionSpec {
         }
         List<Names> beside = vaults.stream()
                 .filter(vault -> vault.drCluster().region().equals(region))
-                .map(vault -> VaultSettingsMaker.names(config, vault))
+                .map(Vault::names)
                 .toList();
         if (!beside.isEmpty()) {
             readiness(beside);

@@ -1,6 +1,5 @@
 package io.vaultdr.infra.function;
 
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Cluster;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.FunctionSizes;
@@ -11,9 +10,8 @@ import java.time.Duration;
 
 /** A step of a failover: restores the newest good snapshot into a blank node of the DR cluster. */
 final class PromoteFunction extends FunctionSpec {
-    PromoteFunction(Config config, Vault vault) {
-        super(config, vault, vault.drCluster().region(), "promote",
-                "Makes the DR cluster serve the newest good snapshot");
+    PromoteFunction(Vault vault) {
+        super(vault, vault.drCluster().region(), "promote", "Makes the DR cluster serve the newest good snapshot");
         Cluster dr = vault.drCluster();
         size(1_769, FunctionSizes.scratch(vault.snapshots().largest()));
         nativeCryptography();

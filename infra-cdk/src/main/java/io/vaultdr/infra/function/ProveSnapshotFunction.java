@@ -1,6 +1,5 @@
 package io.vaultdr.infra.function;
 
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Prove;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.FunctionSizes;
@@ -18,10 +17,10 @@ import java.util.Map;
  * without a way out keeps the copy from revoking the original's leases.
  */
 class ProveSnapshotFunction extends FunctionSpec {
-    ProveSnapshotFunction(Config config, Vault vault) {
-        this(config, vault, "prove-snapshot", "Restores snapshots and reads them back", "prove",
-                "arn:aws:s3:::" + VaultSettingsMaker.proof(config, vault).bucket().name() + "/proofs/*");
-        Map<String, Object> bucket = Map.of("name", List.of(VaultSettingsMaker.proof(config, vault).bucket().name()));
+    ProveSnapshotFunction(Vault vault) {
+        this(vault, "prove-snapshot", "Restores snapshots and reads them back", "prove",
+                "arn:aws:s3:::" + VaultSettingsMaker.proof(vault).bucket().name() + "/proofs/*");
+        Map<String, Object> bucket = Map.of("name", List.of(VaultSettingsMaker.proof(vault).bucket().name()));
         on("Event", "a snapshot is committed", "aws.s3", List.of("Object Created"),
                 Map.of("bucket", bucket, "object", Map.of("key", List.of(Map.of("prefix", "manifests/")))));
         // Thawing takes hours, so the function doesn't wait for it.
@@ -42,8 +41,9 @@ class ProveSnapshotFunction extends FunctionSpec {
             alarm("NoWayIn", "no-way-in", "Nobody could log in to a restored " + vault.id() + " as an administrator.",
                     "NoWayIn", "Sum", 5);
         }
-        alarm("Large", "proof-large", "A proof of " + vault.id()
-                + " took 70 % of its function's memory: the snapshots may soon be too large" + " to be proven.",
+        alarm("Large", "proof-large",
+                "A proof of " + vault.id()
+                        + " took 70 % of its function's memory: the snapshots may soon be too large to be proven.",
                 "ProofMemoryUse", "Maximum", 60).atLeast(70);
     }
 
@@ -53,10 +53,9 @@ class ProveSnapshotFunction extends FunctionSpec {
      * @param login the login that it has to the restored copy
      * @param writes the objects that it writes
      */
-    protected ProveSnapshotFunction(Config config, Vault vault, String purpose, String description, String login,
-            String writes) {
-        super(config, vault, vault.proofRegion(), purpose, description);
-        ProofSettings settings = VaultSettingsMaker.proof(config, vault);
+    protected ProveSnapshotFunction(Vault vault, String purpose, String description, String login, String writes) {
+        super(vault, vault.proofRegion(), purpose, description);
+        ProofSettings settings = VaultSettingsMaker.proof(vault);
         long largest = settings.largestSnapshotBytes();
         size(FunctionSizes.proofMemory(largest), FunctionSizes.proofScratch(largest, settings.plugins().size()));
         timeout(Duration.ofMinutes(15));

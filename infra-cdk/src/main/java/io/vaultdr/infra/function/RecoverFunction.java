@@ -1,6 +1,5 @@
 package io.vaultdr.infra.function;
 
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Cluster;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.iam.Permissions;
@@ -9,9 +8,8 @@ import java.time.Duration;
 
 /** Brings an active-active cluster back from one survivor. No schedule or event starts it, but for its dry run. */
 final class RecoverFunction extends FunctionSpec {
-    RecoverFunction(Config config, Vault vault, Cluster cluster) {
-        super(config, vault, cluster.region(), "recover",
-                "Brings " + vault.id() + " back after it has lost its majority");
+    RecoverFunction(Vault vault, Cluster cluster) {
+        super(vault, cluster.region(), "recover", "Brings " + vault.id() + " back after it has lost its majority");
         timeout(Duration.ofMinutes(15));
         beside(vault, cluster);
         // Who may run the doctor can't start a recovery.

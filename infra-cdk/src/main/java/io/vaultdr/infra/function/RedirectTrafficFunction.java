@@ -1,6 +1,5 @@
 package io.vaultdr.infra.function;
 
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.infra.iam.Permission;
@@ -13,11 +12,11 @@ import java.util.List;
 
 /** A step of a failover: raises the traffic flags, then changes the weights of the clients' record. */
 final class RedirectTrafficFunction extends FunctionSpec {
-    RedirectTrafficFunction(Config config, Vault vault) {
-        super(config, vault, vault.drCluster().region(), "redirect-traffic", "Turns clients to the DR cluster");
+    RedirectTrafficFunction(Vault vault) {
+        super(vault, vault.drCluster().region(), "redirect-traffic", "Turns clients to the DR cluster");
         timeout(Duration.ofMinutes(10));
         may(Permissions.changeLedger(names, region), Permissions.page(names, region));
-        VaultSettingsMaker.settings(config, vault, "").traffic().ifPresent(this::redirect);
+        VaultSettingsMaker.settings(vault, "").traffic().ifPresent(this::redirect);
     }
 
     private void redirect(Traffic traffic) {

@@ -1,6 +1,5 @@
 package io.vaultdr.infra.function;
 
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.iam.Permission;
 import io.vaultdr.infra.iam.Permissions;
@@ -12,8 +11,8 @@ import java.time.Duration;
  * own account only, and can't bypass a lock.
  */
 final class RetentionFunction extends FunctionSpec {
-    RetentionFunction(Config config, Vault vault, String region) {
-        super(config, vault, region, "retention", "Deletes what no rule keeps of " + vault.id() + "'s snapshots"
+    RetentionFunction(Vault vault, String region) {
+        super(vault, region, "retention", "Deletes what no rule keeps of " + vault.id() + "'s snapshots"
                 + (vault.copyAccount().isPresent() ? " in this account" : ", if this side serves"));
         size(1_024, 512);
         timeout(Duration.ofMinutes(15));

@@ -1,6 +1,5 @@
 package io.vaultdr.infra.function;
 
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Cluster;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.iam.Permissions;
@@ -12,8 +11,8 @@ import java.util.Map;
 
 /** Lets instances of a made cluster in and out: holds each until its node votes, or until its peer is removed. */
 final class RetirePeerFunction extends FunctionSpec {
-    RetirePeerFunction(Config config, Vault vault, Side side) {
-        super(config, vault, vault.cluster(side).region(), "retire-peer",
+    RetirePeerFunction(Vault vault, Side side) {
+        super(vault, vault.cluster(side).region(), "retire-peer",
                 "Lets instances of " + vault.id() + "'s cluster in and out");
         Cluster cluster = vault.cluster(side);
         String group = cluster.autoScalingGroup().orElseThrow();

@@ -1,6 +1,5 @@
 package io.vaultdr.infra.function;
 
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Cluster;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.iam.Permissions;
@@ -9,15 +8,15 @@ import java.time.Duration;
 
 /** Replaces the secret ids of the vault's logins in every region, and reads which ones the snapshots know. */
 final class RotateLoginsFunction extends FunctionSpec {
-    RotateLoginsFunction(Config config, Vault vault, String region) {
-        super(config, vault, region, "rotate-logins",
+    RotateLoginsFunction(Vault vault, String region) {
+        super(vault, region, "rotate-logins",
                 "Renews the secret ids of the logins to " + vault.id() + ", if this side serves");
         Cluster cluster = vault.clusterIn(region).orElseThrow();
         timeout(Duration.ofMinutes(5));
         beside(vault, cluster);
         hourly(37, Duration.ofSeconds(10));
         dryRunDaily();
-        mayReplaceLogins(config, vault);
+        mayReplaceLogins(vault);
         // Its own login, and those that another region lacks.
         may(Permissions.logins(names, vault, region, cluster.login(), "secretsmanager:GetSecretValue"));
         vault.bucketRegions().forEach(it -> may(it, Permissions.readSnapshots(names, it)));

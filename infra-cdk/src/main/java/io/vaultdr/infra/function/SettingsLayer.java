@@ -2,12 +2,11 @@ package io.vaultdr.infra.function;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Cluster;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.VaultSettingsMaker;
+import io.vaultdr.infra.construct.LocalFiles;
 import io.vaultdr.model.Side;
-import io.vaultdr.runtime.Directories;
 import io.vaultdr.runtime.Json;
 import io.vaultdr.runtime.Settings;
 
@@ -15,11 +14,6 @@ import software.amazon.awscdk.Stack;
 import software.amazon.awscdk.services.lambda.Code;
 import software.amazon.awscdk.services.lambda.LayerVersion;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -40,9 +34,9 @@ public final class SettingsLayer {
      * @param topicArn the topic that the functions page by
      * @param more records beside the vault's own settings
      */
-    public static Map<String, String> files(Config config, Vault vault, String topicArn, Object... more) {
+    public static Map<String, String> files(Vault vault, String topicArn, Object... more) {
         Map<String, String> files = new TreeMap<>();
-        Stream.concat(Stream.of(VaultSettingsMaker.settings(config, vault, topicArn)), Stream.of(more))
+        Stream.concat(Stream.of(VaultSettingsMaker.settings(vault, topicArn)), Stream.of(more))
                 .forEach(record -> files.put(Settings.file(record.getClass()), json(record)));
         vault.home().ca().ifPresent(pem -> files.put(Settings.authorities(Side.HOME), pem));
         vault.dr().flatMap(Cluster::ca).ifPresent(pem -> files.put(Settings.authorities(Side.DR), pem));
@@ -55,27 +49,14 @@ public final class SettingsLayer {
      * @see <a href="https://docs.aws.amazon.com/lambda/latest/api/API_DeleteLayerVersion.html">DeleteLayerVersion</a>
      */
     static LayerVersion create(Stack stack, Map<String, String> files) {
-        try {
-            Path content = Files.createTempDirectory("vault-dr-settings");
-            try {
-                for (Map.Entry<String, String> it : files.entrySet()) {
-                    Path file = content.resolve("vault-dr").resolve(it.getKey());
-                    Files.createDirectories(file.getParent());
-                    Files.writeString(file, it.getValue());
-                    // Functions run as another user than the one who deploys.
-                    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
-                }
-                return LayerVersion.Builder.create(stack, "Settings")
+        Map<String, String> content = new TreeMap<>();
+        files.forEach((name, text) -> content.put("vault-dr/" + name, text));
+        return LocalFiles.asDirectory(content,
+                directory -> LayerVersion.Builder.create(stack, "Settings")
                         .layerVersionName(stack.getStackName())
                         .description("Settings of the functions of " + stack.getStackName())
-                        .code(Code.fromAsset(content.toString()))
-                        .build();
-            } finally {
-                Directories.delete(content);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("write the settings of " + stack.getStackName(), e);
-        }
+                        .code(Code.fromAsset(directory))
+                        .build());
     }
 
     /** Settings as functions and nodes read them. */

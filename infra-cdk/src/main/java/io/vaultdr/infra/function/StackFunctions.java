@@ -1,13 +1,14 @@
 package io.vaultdr.infra.function;
 
-import io.vaultdr.infra.config.Config;
-import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.infra.construct.IsolatedNetwork;
 import io.vaultdr.infra.construct.Networks;
 import io.vaultdr.infra.construct.PagingTopic;
+import io.vaultdr.infra.construct.VaultDrStack;
+import io.vaultdr.infra.construct.VaultStack;
 
-import software.amazon.awscdk.Stack;
+import software.amazon.awscdk.services.ec2.SubnetSelection;
+import software.amazon.awscdk.services.ec2.SubnetType;
 import software.amazon.awscdk.services.lambda.LayerVersion;
 import software.amazon.awscdk.services.sqs.Queue;
 import software.constructs.Construct;
@@ -31,8 +32,8 @@ public final class StackFunctions {
      * @param settings the files that the functions read
      * @param queue the name of the queue
      */
-    public StackFunctions(Stack stack, Path zip, PagingTopic pages, String queue, Map<String, String> settings) {
-        this.zip = zip;
+    public StackFunctions(VaultDrStack stack, PagingTopic pages, String queue, Map<String, String> settings) {
+        this.zip = stack.synthesis.zip();
         this.pages = pages;
         this.undelivered = pages.undelivered(stack, queue);
         this.settings = SettingsLayer.create(stack, settings);
@@ -45,12 +46,11 @@ public final class StackFunctions {
      * @param purpose the end of the queue's name: {@code undelivered-PURPOSE}
      * @param more settings beside those of the vault
      */
-    public StackFunctions(Stack stack, Config config, Vault vault, Path zip, PagingTopic pages, String purpose,
-            Object... more) {
-        this(stack, zip, pages, VaultSettingsMaker.names(config, vault).of("undelivered-" + purpose),
-                SettingsLayer.files(config, vault, pages.arn(),
-                        Stream.of(Stream.of(more), Stream.of(vault.snapshots().keep()),
-                                vault.proving().map(_ -> VaultSettingsMaker.proof(config, vault)).stream())
+    public StackFunctions(VaultStack stack, PagingTopic pages, String purpose, Object... more) {
+        this(stack, pages, stack.names.of("undelivered-" + purpose),
+                SettingsLayer.files(stack.vault, pages.arn(),
+                        Stream.of(Stream.of(more), Stream.of(stack.vault.snapshots().keep()),
+                                stack.vault.proving().map(_ -> VaultSettingsMaker.proof(stack.vault)).stream())
                                 .flatMap(it -> it)
                                 .toArray()));
     }
@@ -62,7 +62,7 @@ public final class StackFunctions {
 
     /** Deploys a function into a network without a way out. */
     public VaultDrFunction deploy(Construct scope, FunctionSpec function, IsolatedNetwork network) {
-        return new VaultDrFunction(scope, function, this,
-                Optional.of(new VaultDrFunction.Place(network.vpc(), network.subnets())));
+        return new VaultDrFunction(scope, function, this, Optional.of(new VaultDrFunction.Place(network.vpc(),
+                SubnetSelection.builder().subnetType(SubnetType.PRIVATE_ISOLATED).build())));
     }
 }

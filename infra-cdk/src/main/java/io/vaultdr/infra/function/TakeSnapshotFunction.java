@@ -1,6 +1,5 @@
 package io.vaultdr.infra.function;
 
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Cluster;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.FunctionSizes;
@@ -12,8 +11,8 @@ import java.time.Duration;
 
 /** Reads a snapshot from the cluster in its region and writes it to every bucket, if this side serves. */
 final class TakeSnapshotFunction extends FunctionSpec {
-    TakeSnapshotFunction(Config config, Vault vault, String region) {
-        super(config, vault, region, "take-snapshot", "Takes a snapshot of " + vault.id() + ", if this side serves");
+    TakeSnapshotFunction(Vault vault, String region) {
+        super(vault, region, "take-snapshot", "Takes a snapshot of " + vault.id() + ", if this side serves");
         Cluster cluster = vault.clusterIn(region).orElseThrow();
         // One whole core: hashing keeps up with the network.
         // The whole archive is on disk. Snapshots that outgrow the configuration must still be taken.

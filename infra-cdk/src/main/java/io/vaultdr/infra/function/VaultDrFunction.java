@@ -2,8 +2,10 @@ package io.vaultdr.infra.function;
 
 import io.vaultdr.infra.construct.AlarmRule;
 import io.vaultdr.infra.construct.CdkDurations;
+import io.vaultdr.infra.construct.Metrics;
 import io.vaultdr.infra.construct.PagingTopic;
 import io.vaultdr.infra.construct.Roles;
+import io.vaultdr.infra.construct.VaultDrStack;
 import io.vaultdr.infra.iam.Permission;
 import io.vaultdr.infra.iam.Permissions;
 import io.vaultdr.runtime.Event;
@@ -11,7 +13,6 @@ import io.vaultdr.runtime.Event;
 import software.amazon.awscdk.RemovalPolicy;
 import software.amazon.awscdk.Size;
 import software.amazon.awscdk.Stack;
-import software.amazon.awscdk.services.cloudwatch.MetricOptions;
 import software.amazon.awscdk.services.ec2.ISecurityGroup;
 import software.amazon.awscdk.services.ec2.IVpc;
 import software.amazon.awscdk.services.ec2.Peer;
@@ -19,7 +20,6 @@ import software.amazon.awscdk.services.ec2.Port;
 import software.amazon.awscdk.services.ec2.SecurityGroup;
 import software.amazon.awscdk.services.ec2.SubnetSelection;
 import software.amazon.awscdk.services.events.EventPattern;
-import software.amazon.awscdk.services.events.IRuleTarget;
 import software.amazon.awscdk.services.events.Rule;
 import software.amazon.awscdk.services.events.RuleTargetInput;
 import software.amazon.awscdk.services.events.Schedule;
@@ -39,7 +39,6 @@ import software.amazon.awscdk.services.lambda.Version;
 import software.amazon.awscdk.services.lambda.VersionOptions;
 import software.amazon.awscdk.services.lambda.destinations.SqsDestination;
 import software.amazon.awscdk.services.logs.LogGroup;
-import software.amazon.awscdk.services.logs.RetentionDays;
 import software.amazon.awscdk.services.sqs.Queue;
 import software.constructs.Construct;
 
@@ -80,11 +79,7 @@ public final class VaultDrFunction extends Construct {
         if (name.length() > 64) {
             throw new IllegalArgumentException(name + ": expected 64 characters at the most");
         }
-        LogGroup log = LogGroup.Builder.create(this, "Log")
-                .logGroupName("/aws/lambda/" + name)
-                .retention(RetentionDays.THREE_MONTHS)
-                .removalPolicy(RemovalPolicy.DESTROY)
-                .build();
+        LogGroup log = VaultDrStack.log(this, "/aws/lambda/" + name);
         Map<String, String> environment = new LinkedHashMap<>();
         if (!spec.javaOptions.isEmpty()) {
             environment.put("JAVA_TOOL_OPTIONS", spec.javaOptions);
@@ -169,12 +164,12 @@ public final class VaultDrFunction extends Construct {
     }
 
     private void triggers() {
-        spec.schedule.ifPresent(it -> rule("Schedule", "", "Runs " + spec.name() + " by the clock", target(1))
+        spec.schedule.ifPresent(it -> rule("Schedule", "", "Runs " + spec.name() + " by the clock", target("live", 1))
                 .schedule(Schedule.expression("cron(" + it.cron() + ")"))
                 .build());
         for (FunctionSpec.Event event : spec.events) {
             rule(event.id(), "-" + event.id().toLowerCase(Locale.ROOT), "Runs " + spec.name() + " when " + event.what(),
-                    target(60))
+                    target("live", 60))
                     .eventPattern(EventPattern.builder()
                             .source(List.of(event.source()))
                             .detailType(event.types())
@@ -184,40 +179,36 @@ public final class VaultDrFunction extends Construct {
         }
         if (spec.dryRunDaily) {
             rule("DryRun", "-dry-run", "Runs " + spec.name() + " once a day, but for its last call",
-                    LambdaFunction.Builder.create(alias(spec.readAlias()))
-                            .event(RuleTargetInput.fromObject(Event.asking(Map.of("dryRun", true))))
-                            .retryAttempts(2)
-                            .maxEventAge(CdkDurations.minutes(60))
-                            .build())
+                    target(spec.readAlias(), 60)
+                            .event(RuleTargetInput.fromObject(Event.asking(Map.of("dryRun", true)))))
                     // Each has a minute of its own: a new account may run only ten functions at once.
                     .schedule(Schedule.expression("cron(" + Math.floorMod(spec.name().hashCode(), 60) + " 8 * * ? *)"))
                     .build();
         }
     }
 
-    private Rule.Builder rule(String id, String suffix, String description, IRuleTarget target) {
+    private Rule.Builder rule(String id, String suffix, String description, LambdaFunction.Builder target) {
         return Rule.Builder.create(this, id)
                 .ruleName(spec.name() + suffix)
                 .description(description)
-                .targets(List.of(target));
+                .targets(List.of(target.build()));
     }
 
-    private LambdaFunction target(int minutes) {
-        return LambdaFunction.Builder.create(alias("live"))
+    /** An alias as the target of a rule, which tries to deliver an event for so many minutes. */
+    public LambdaFunction.Builder target(String alias, int minutes) {
+        return LambdaFunction.Builder.create(Objects.requireNonNull(aliases.get(alias), alias))
                 .retryAttempts(2)
-                .maxEventAge(CdkDurations.minutes(minutes))
-                .build();
+                .maxEventAge(CdkDurations.minutes(minutes));
     }
 
     private void alarms(Construct scope, Function function, PagingTopic pages) {
         String name = spec.name();
-        MetricOptions sum = MetricOptions.builder().period(CdkDurations.minutes(5)).statistic("Sum").build();
         pages.alarm(this, "Errors", new AlarmRule(name + "-errors", "function-errors",
-                name + " failed: its log says why.", () -> function.metricErrors(sum)));
+                name + " failed: its log says why.", () -> function.metricErrors(Metrics.sum(5))));
         pages.alarm(this, "Throttles",
                 new AlarmRule(name + "-throttles", "function-throttles",
                         name + " could not run: the concurrency of the account, or its own, is used up.",
-                        () -> function.metricThrottles(sum))
+                        () -> function.metricThrottles(Metrics.sum(5)))
                         // A function that runs alone waits for itself now and then, and is called again.
                         .periods(spec.runsAlone() ? 3 : 1));
         spec.schedule
@@ -248,9 +239,5 @@ public final class VaultDrFunction extends Construct {
     /** The version that this deployment made. It stays when the next one comes. */
     public Version version() {
         return version;
-    }
-
-    public Alias alias(String name) {
-        return Objects.requireNonNull(aliases.get(name), name);
     }
 }

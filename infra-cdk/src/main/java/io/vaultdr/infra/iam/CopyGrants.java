@@ -3,7 +3,6 @@ package io.vaultdr.infra.iam;
 import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.Names;
-import io.vaultdr.infra.config.VaultSettingsMaker;
 
 import software.amazon.awscdk.services.iam.AccountPrincipal;
 import software.amazon.awscdk.services.iam.PolicyStatement;
@@ -37,7 +36,7 @@ public record CopyGrants(String home, String bucket, String region, List<String>
     /** The grants for a vault; it may be the view of the copy's account. */
     public static CopyGrants of(Config config, Vault any) {
         Vault vault = config.vault(any.id().value()).orElseThrow();
-        Names names = VaultSettingsMaker.names(config, vault);
+        Names names = vault.names();
         String home = vault.home().region();
         List<String> writers = new ArrayList<>(List.of(names.roleArn(home, "take-snapshot")));
         List<String> lookers = new ArrayList<>(
@@ -54,7 +53,7 @@ public record CopyGrants(String home, String bucket, String region, List<String>
             if (vault.bootsDrills()) {
                 restorers.add(names.roleArn(dr, "drill-cluster"));
             }
-            if (config.vantages().containsKey(dr)) {
+            if (vault.vantages().contains(dr)) {
                 lookers.add(names.iamRole(names.prefix() + "-probe-" + dr));
             }
         }
@@ -63,7 +62,6 @@ public record CopyGrants(String home, String bucket, String region, List<String>
                 List.copyOf(lookers), List.copyOf(restorers));
     }
 
-    /** The statements of the bucket's policy. */
     public List<PolicyStatement> ofBucket() {
         List<String> commits = List.of(bucket + "/manifests/*", bucket + "/proofs/*");
         List<String> archives = List.of(bucket + "/archives/*");

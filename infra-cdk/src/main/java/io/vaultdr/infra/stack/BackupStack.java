@@ -1,54 +1,46 @@
 package io.vaultdr.infra.stack;
 
 import io.vaultdr.infra.check.Warnings;
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Vault;
-import io.vaultdr.infra.config.Names;
-import io.vaultdr.infra.config.VaultSettingsMaker;
+import io.vaultdr.infra.config.ValueFormat;
 import io.vaultdr.infra.construct.AlarmRule;
 import io.vaultdr.infra.construct.Buckets;
 import io.vaultdr.infra.construct.Metrics;
 import io.vaultdr.infra.construct.PagingTopic;
-import io.vaultdr.infra.construct.Parameters;
 import io.vaultdr.infra.construct.ServerDocument;
 import io.vaultdr.infra.construct.SnapshotBucket;
-import io.vaultdr.infra.construct.VaultDrStack;
+import io.vaultdr.infra.construct.VaultStack;
 import io.vaultdr.infra.function.Functions;
 import io.vaultdr.infra.function.StackFunctions;
 import io.vaultdr.infra.iam.CopyGrants;
 
 import software.amazon.awscdk.Annotations;
-import software.amazon.awscdk.App;
 import software.amazon.awscdk.services.s3.BucketEncryption;
 
-import java.nio.file.Path;
-import java.util.Locale;
+import java.util.Optional;
 
 /**
  * A vault's snapshots in one region: the bucket with its key, the topic that pages, and the functions that take, check
  * and delete snapshots. If the copy is in another account, its bucket, key, Retention and check are there too, and
  * home's account keeps only the functions that write to it.
  */
-public final class BackupStack extends VaultDrStack {
-    public BackupStack(App app, String name, Config config, Vault vault, String region, Path zip) {
-        super(app, name, config, VaultSettingsMaker.names(config, vault).account(), region,
+public final class BackupStack extends VaultStack {
+    public BackupStack(Synthesis synthesis, Vault vault, String region) {
+        super(synthesis, vault, (vault.inCopyAccount() ? "copy-" : "backup-") + region, region,
                 "Snapshots of " + vault.id() + " in " + region);
-        Names names = VaultSettingsMaker.names(config, vault);
         PagingTopic pages = PagingTopic.create(this, names.pages(), vault.pages());
         if (vault.made()) {
             pages.allowRules(this);
         }
-        StackFunctions functions = new StackFunctions(this, config, vault, zip, pages, "backup");
-        Functions.ofBackup(config, vault, region).forEach(function -> functions.deploy(this, function));
+        StackFunctions functions = new StackFunctions(this, pages, "backup");
+        Functions.ofBackup(vault, region).forEach(function -> functions.deploy(this, function));
         if (!vault.inCopyAccount()) {
             // Every stage has this stack. What is left of later stages reads here that the vault was stepped down.
-            Parameters.create(this, "Stage", names.stage(), vault.stage().name().toLowerCase(Locale.ROOT));
+            parameter(this, "Stage", names.stage(), ValueFormat.written(vault.stage()));
         }
         if (names.owns(region) && names.existingKey(region).isEmpty()) {
-            SnapshotBucket bucket = new SnapshotBucket(this, "Snapshots", names, region, vault.snapshots());
-            if (vault.inCopyAccount()) {
-                bucket.grant(CopyGrants.of(config, vault));
-            }
+            new SnapshotBucket(this, "Snapshots", names, region, vault.snapshots(),
+                    vault.inCopyAccount() ? Optional.of(CopyGrants.of(synthesis.config(), vault)) : Optional.empty());
         }
         if (names.owns(region) && region.equals(vault.proofRegion())) {
             // It is there from the first stage on, so that a server can be uploaded before proofs begin. Public

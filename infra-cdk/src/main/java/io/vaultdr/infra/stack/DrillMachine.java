@@ -59,9 +59,8 @@ final class DrillMachine extends Construct {
         LambdaInvoke close = phase("Close", drill, QUICK);
         begin.addCatch(close, StateMachines.anyFailure());
         look.addCatch(close, StateMachines.anyFailure());
-        close.next(Succeed.Builder.create(this, "Ended").build());
-        Choice over = Choice.Builder.create(this, "Over")
-                .build()
+        close.next(new Succeed(this, "Ended"));
+        Choice over = new Choice(this, "Over")
                 .when(Condition.booleanEquals("$.over", true), cluster.map(it -> boots(it, close)).orElse(close))
                 .otherwise(StateMachines.pause(this, "Wait", Duration.ofSeconds(10)).next(look));
         begin.next(over);
@@ -89,9 +88,7 @@ final class DrillMachine extends Construct {
             phases.get(n).addCatch(tearDown, StateMachines.anyFailure());
             phases.get(n).next(n + 1 < phases.size() ? phases.get(n + 1) : tearDown);
         }
-        return Choice.Builder.create(this, "Boots")
-                .build()
-                .when(Condition.booleanEquals("$.boots", true), phases.getFirst())
+        return new Choice(this, "Boots").when(Condition.booleanEquals("$.boots", true), phases.getFirst())
                 .otherwise(close);
     }
 

@@ -1,35 +1,29 @@
 package io.vaultdr.infra.stack;
 
 import io.vaultdr.infra.cluster.DrillCluster;
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Lock;
 import io.vaultdr.infra.config.Config.Vault;
-import io.vaultdr.infra.config.Names;
 import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.infra.construct.AlarmRule;
 import io.vaultdr.infra.construct.Buckets;
-import io.vaultdr.infra.construct.CdkDurations;
+import io.vaultdr.infra.construct.Metrics;
 import io.vaultdr.infra.construct.PagingTopic;
-import io.vaultdr.infra.construct.Roles;
-import io.vaultdr.infra.construct.VaultDrStack;
+import io.vaultdr.infra.construct.StateMachines;
+import io.vaultdr.infra.construct.VaultStack;
 import io.vaultdr.infra.function.DrillFunction;
 import io.vaultdr.infra.function.StackFunctions;
 import io.vaultdr.infra.function.VaultDrFunction;
 
-import software.amazon.awscdk.App;
 import software.amazon.awscdk.RemovalPolicy;
-import software.amazon.awscdk.services.cloudwatch.MetricOptions;
 import software.amazon.awscdk.services.events.Rule;
 import software.amazon.awscdk.services.events.RuleTargetInput;
 import software.amazon.awscdk.services.events.Schedule;
-import software.amazon.awscdk.services.events.targets.SfnStateMachine;
 import software.amazon.awscdk.services.kms.Key;
 import software.amazon.awscdk.services.kms.KeySpec;
 import software.amazon.awscdk.services.kms.KeyUsage;
 import software.amazon.awscdk.services.s3.BucketEncryption;
 import software.amazon.awscdk.services.stepfunctions.StateMachine;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,15 +32,14 @@ import java.util.Optional;
  * Drills of a vault, weekly and on request: their workflow, the key that signs their reports, and the bucket that keeps
  * the reports for a year.
  */
-public final class DrillStack extends VaultDrStack {
-    public DrillStack(App app, String name, Config config, Vault vault, Path zip) {
-        super(app, name, config, vault.drillRegion(), "Drills of " + vault.id());
-        Names names = VaultSettingsMaker.names(config, vault);
-        String region = vault.drillRegion();
-        PagingTopic pages = PagingTopic.named(this, names.pagesArn(region));
-        StackFunctions functions = new StackFunctions(this, config, vault, zip, pages, "drill", vault.bootsDrills()
-                ? new Object[] {VaultSettingsMaker.drill(config, vault), VaultSettingsMaker.drillCluster(config, vault)}
-                : new Object[] {VaultSettingsMaker.drill(config, vault)});
+public final class DrillStack extends VaultStack {
+    public DrillStack(Synthesis synthesis, Vault vault) {
+        super(synthesis, vault, "drill", vault.drillRegion(), "Drills of " + vault.id());
+        PagingTopic pages = importPages();
+        StackFunctions functions = new StackFunctions(this, pages, "drill",
+                vault.bootsDrills()
+                        ? new Object[] {VaultSettingsMaker.drill(vault), VaultSettingsMaker.drillCluster(vault)}
+                        : new Object[] {VaultSettingsMaker.drill(vault)});
         Key.Builder.create(this, "Key")
                 .description("Signs the reports of " + vault.id() + "'s drills")
                 .keySpec(KeySpec.ECC_NIST_P256)
@@ -59,9 +52,9 @@ public final class DrillStack extends VaultDrStack {
                 .encryption(BucketEncryption.S3_MANAGED)
                 .objectLockEnabled(true)
                 .objectLockDefaultRetention(Buckets.retention(new Lock(365, Lock.Mode.GOVERNANCE))));
-        VaultDrFunction drill = functions.deploy(this, new DrillFunction(config, vault));
+        VaultDrFunction drill = functions.deploy(this, new DrillFunction(vault));
         Optional<DrillCluster> cluster = vault.bootsDrills()
-                ? Optional.of(new DrillCluster(this, "Cluster", config, vault, functions, pages))
+                ? Optional.of(new DrillCluster(this, "Cluster", vault, functions, pages))
                 : Optional.empty();
         StateMachine machine = new DrillMachine(this, "Machine", names, region, drill,
                 cluster.map(DrillCluster::function)).machine();
@@ -71,15 +64,13 @@ public final class DrillStack extends VaultDrStack {
                 .description("Drills " + vault.id() + " once a week")
                 // On Tuesdays: EventBridge counts from Sunday.
                 .schedule(Schedule.expression("cron(47 9 ? * 3 *)"))
-                .targets(List.of(SfnStateMachine.Builder.create(machine)
-                        .role(Roles.startsMachine(this, names.of("drill-weekly-" + region),
-                                names.arn("states", region, "stateMachine:" + names.of("drill"))))
+                .targets(List.of(StateMachines
+                        .target(this, machine, names.of("drill-weekly-" + region),
+                                names.arn("states", region, "stateMachine:" + names.of("drill")))
                         .input(RuleTargetInput.fromObject(Map.of("requestedBy", "schedule")))
                         .build()))
                 .build();
-        pages.alarm(this, "Unreported",
-                new AlarmRule(names.of("drill-unreported"), "drill-failed",
-                        "A drill of " + vault.id() + " ended without a report.", () -> machine.metricFailed(
-                                MetricOptions.builder().period(CdkDurations.minutes(5)).statistic("Sum").build())));
+        pages.alarm(this, "Unreported", new AlarmRule(names.of("drill-unreported"), "drill-failed",
+                "A drill of " + vault.id() + " ended without a report.", () -> machine.metricFailed(Metrics.sum(5))));
     }
 }

@@ -62,15 +62,15 @@ final class FailoverMachine extends Construct {
         super(scope, id);
         this.steps = steps;
         LambdaInvoke close = task("CloseIncident", Duration.ofMinutes(2));
-        close.next(Choice.Builder.create(this, "Closed")
-                .build()
-                .when(Condition.stringEquals("$.closeIncident.Payload.outcome", "FAILED"),
-                        Fail.Builder.create(this, "Failed")
-                                .error("FailoverFailed")
-                                .cause("The incident in the ledger says which step failed,"
-                                        + " what was done until then and how to go on")
-                                .build())
-                .otherwise(Succeed.Builder.create(this, "Done").build()));
+        close.next(
+                new Choice(this, "Closed")
+                        .when(Condition.stringEquals("$.closeIncident.Payload.outcome", "FAILED"),
+                                Fail.Builder.create(this, "Failed")
+                                        .error("FailoverFailed")
+                                        .cause("The incident in the ledger says which step failed,"
+                                                + " what was done until then and how to go on")
+                                        .build())
+                        .otherwise(new Succeed(this, "Done")));
         LambdaInvoke judge = task("Judge", Duration.ofMinutes(2));
         judge.addCatch(close, StateMachines.anyFailure());
         LambdaInvoke ask = askApproval(approvalTimeout, judge, close);
@@ -78,17 +78,13 @@ final class FailoverMachine extends Construct {
                 branch("Promote"));
         Parallel serveAndGrow = parallel("ServeAndGrow", close, branch("Verify", "RedirectTraffic"), branch("Grow"));
         serveAndGrow.next(close);
-        judge.next(Choice.Builder.create(this, "Decide")
-                .build()
-                .when(decided("judge", "PROCEED"), fenceAndPromote)
+        judge.next(new Choice(this, "Decide").when(decided("judge", "PROCEED"), fenceAndPromote)
                 .when(decided("judge", "ASK"), ask)
                 .when(decided("judge", "WAIT"),
                         StateMachines.pause(this, "WaitThreeSlots", Duration.ofSeconds(30)).next(judge))
                 .otherwise(close));
         String promoted = "fenceAndPromote[1].promote";
-        fenceAndPromote.next(Choice.Builder.create(this, "Promoted")
-                .build()
-                .when(Condition.isNotPresent("$." + promoted), close)
+        fenceAndPromote.next(new Choice(this, "Promoted").when(Condition.isNotPresent("$." + promoted), close)
                 .when(decided(promoted, "DONE"), serveAndGrow)
                 .when(decided(promoted, "ASK"), ask)
                 .otherwise(close));

@@ -1,19 +1,14 @@
 package io.vaultdr.infra.stack;
 
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Prove;
 import io.vaultdr.infra.config.Config.Vault;
-import io.vaultdr.infra.config.Names;
-import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.infra.construct.Buckets;
 import io.vaultdr.infra.construct.IsolatedNetwork;
-import io.vaultdr.infra.construct.PagingTopic;
-import io.vaultdr.infra.construct.VaultDrStack;
+import io.vaultdr.infra.construct.VaultStack;
 import io.vaultdr.infra.function.FunctionSpec;
 import io.vaultdr.infra.function.Functions;
 import io.vaultdr.infra.function.StackFunctions;
 
-import software.amazon.awscdk.App;
 import software.amazon.awscdk.Duration;
 import software.amazon.awscdk.RemovalPolicy;
 import software.amazon.awscdk.services.kms.Alias;
@@ -22,22 +17,17 @@ import software.amazon.awscdk.services.kms.Key;
 import software.amazon.awscdk.services.s3.BucketEncryption;
 import software.amazon.awscdk.services.s3.LifecycleRule;
 
-import java.nio.file.Path;
 import java.util.List;
 
 /**
  * Proves snapshots in the region that a failover restores from: a function restores each one into a real server, in a
  * network without a way out. Bucket, key and topic are in the Backup stack of the same region.
  */
-public final class ProofStack extends VaultDrStack {
-    public ProofStack(App app, String name, Config config, Vault vault, Path zip) {
-        super(app, name, config, VaultSettingsMaker.names(config, vault).account(), vault.proofRegion(),
-                "Proofs of " + vault.id() + "'s snapshots, in isolation");
-        Names names = VaultSettingsMaker.names(config, vault);
-        String region = vault.proofRegion();
-        PagingTopic pages = PagingTopic.named(this, names.pagesArn(region));
-        StackFunctions functions = new StackFunctions(this, config, vault, zip, pages, "proof");
-        List<FunctionSpec> provers = Functions.ofProof(config, vault);
+public final class ProofStack extends VaultStack {
+    public ProofStack(Synthesis synthesis, Vault vault) {
+        super(synthesis, vault, "proof", vault.proofRegion(), "Proofs of " + vault.id() + "'s snapshots, in isolation");
+        StackFunctions functions = new StackFunctions(this, importPages(), "proof");
+        List<FunctionSpec> provers = Functions.ofProof(vault);
         Prove prove = vault.proving().orElseThrow();
         if (prove.network().isPresent()) {
             provers.forEach(function -> functions.deploy(this, function));
@@ -47,12 +37,12 @@ public final class ProofStack extends VaultDrStack {
             provers.forEach(function -> functions.deploy(this, function, network));
         }
         if (!prove.recover().isEmpty()) {
-            recovered(names, region);
+            recovered();
         }
     }
 
     /** Makes the bucket of secrets that were brought back out of a snapshot. They are deleted after a day. */
-    private void recovered(Names names, String region) {
+    private void recovered() {
         Buckets.build(Buckets.builder(this, "Recovered", names.recovered(region))
                 .encryption(BucketEncryption.KMS)
                 .encryptionKey(names.existingKey(region)

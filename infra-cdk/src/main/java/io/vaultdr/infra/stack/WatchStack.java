@@ -1,18 +1,14 @@
 package io.vaultdr.infra.stack;
 
 import io.vaultdr.infra.cluster.MadeClusters;
-import io.vaultdr.infra.config.Config;
 import io.vaultdr.infra.config.Config.Vault;
-import io.vaultdr.infra.config.Names;
-import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.infra.construct.CdkDurations;
 import io.vaultdr.infra.construct.Metrics;
-import io.vaultdr.infra.construct.VaultDrStack;
+import io.vaultdr.infra.construct.VaultStack;
 import io.vaultdr.infra.construct.Widgets;
 import io.vaultdr.infra.function.FunctionSpec;
 import io.vaultdr.infra.function.Functions;
 
-import software.amazon.awscdk.App;
 import software.amazon.awscdk.services.cloudwatch.Dashboard;
 import software.amazon.awscdk.services.cloudwatch.IMetric;
 import software.amazon.awscdk.services.cloudwatch.IWidget;
@@ -37,23 +33,20 @@ import java.util.stream.Stream;
  * It is in the region of the second bucket if there is one, so that it works without home. It shows metrics of all
  * regions. No other stack needs it, so it can be deleted and made again at any time.
  */
-public final class WatchStack extends VaultDrStack {
-    private final Names names;
-    private final Vault vault;
+public final class WatchStack extends VaultStack {
     private final List<List<IWidget>> rows = new ArrayList<>();
 
-    public WatchStack(App app, String name, Config config, Vault vault) {
-        super(app, name, config, vault.backupRegions().getLast(), "What people on call look at of " + vault.id());
-        this.names = VaultSettingsMaker.names(config, vault);
-        this.vault = vault;
+    public WatchStack(Synthesis synthesis, Vault vault) {
+        super(synthesis, vault, "watch", vault.backupRegions().getLast(),
+                "What people on call look at of " + vault.id());
         if (vault.probed()) {
-            serving(config.vantages().keySet().stream().toList());
+            serving();
             verdicts();
         }
         vault.activeActive().ifPresent(_ -> regions());
         snapshots();
-        rows.addAll(MadeClusters.widgets(config, vault));
-        functions(config);
+        rows.addAll(MadeClusters.widgets(vault));
+        functions();
         Dashboard.Builder.create(new Construct(this, "Vault"), "Dashboard")
                 // The names of dashboards are unique in an account, over all regions.
                 .dashboardName(names.of(getRegion()))
@@ -63,15 +56,15 @@ public final class WatchStack extends VaultDrStack {
                 .build();
     }
 
-    private void serving(List<String> vantages) {
+    private void serving() {
         String region = vault.drCluster().region();
         rows.add(Widgets.text("Is it serving, and from where is it seen?",
                 "Each line is a region that probes the vault every ten seconds. 1: a node leads and answers. 0: none"
                         + " does. If one line is at 0, its path is broken, see [unreached]. If all are at 0, see [down]"
-                        + " or [all-sealed]. If a line ends, that region doesn't probe, see [unclear].",
-                "unreached", "down", "all-sealed", "unclear"));
+                        + " or [all-sealed]. If a line ends, that region doesn't probe, see [unclear]."));
         rows.add(List.of(Widgets.graph("Reached, by region", region,
-                vantages.stream()
+                vault.vantages()
+                        .stream()
                         .map(vantage -> Widgets.labelled(
                                 own("ServingReached", Map.of("Vantage", vantage), "Minimum", region), vantage))
                         .toList())));
@@ -80,8 +73,7 @@ public final class WatchStack extends VaultDrStack {
     private void regions() {
         rows.add(Widgets.text("Does every region reach a leader?",
                 "Both graphs are at 0 when all is well. See [no-quorum] for the first one, and [region-majority] for"
-                        + " the second.",
-                "no-quorum", "region-majority"));
+                        + " the second."));
         rows.add(List.of(byRegion("No leader answers", "NoQuorum"),
                 byRegion("Regions whose loss would stop the cluster", "CriticalRegions")));
     }
@@ -98,8 +90,7 @@ public final class WatchStack extends VaultDrStack {
         rows.add(Widgets.text("What follows from it?",
                 "The verdict of each minute. HOLD is normal. PAGE and ASK need you, see [approve-or-reject]. A running"
                         + " execution is an incident: `./vault-dr status " + names.vault()
-                        + "` shows its step. If it fails, see [failover-failed].",
-                "approve-or-reject", "failover-failed"));
+                        + "` shows its step. If it fails, see [failover-failed]."));
         rows.add(List.of(Widgets.scaled("Verdicts", region,
                 Stream.of("HOLD", "PAGE", "ASK", "FAIL_OVER")
                         .map(verdict -> Widgets
@@ -119,8 +110,7 @@ public final class WatchStack extends VaultDrStack {
         rows.add(Widgets.text("What could be restored?",
                 "A snapshot counts once it is proven. Both ages rise, and fall with each snapshot. If one only rises,"
                         + " see [snapshot-too-old] or [proof-too-old]. If home is lost, what was written since the"
-                        + " snapshot is lost too.",
-                "snapshot-too-old", "proof-too-old"));
+                        + " snapshot is lost too."));
         List<IWidget> ages = new ArrayList<>();
         for (String region : vault.bucketRegions().stream().filter(names::owns).toList()) {
             IMetric newest = Widgets.labelled(own("SnapshotAgeSeconds", Map.of(), "Maximum", region), "newest");
@@ -137,14 +127,13 @@ public final class WatchStack extends VaultDrStack {
         rows.add(ages);
     }
 
-    private void functions(Config config) {
+    private void functions() {
         rows.add(Widgets.text("This project's own functions",
                 "For errors see [function-errors], for throttles [function-throttles]. If a function should run and has"
-                        + " no line, see [function-silent].",
-                "function-errors", "function-throttles", "function-silent"));
-        Map<String, List<FunctionSpec>> all = Functions.all(config, vault)
+                        + " no line, see [function-silent]."));
+        Map<String, List<FunctionSpec>> all = Functions.of(vault)
                 .stream()
-                .filter(it -> it.copyAccount().isEmpty() && !it.purpose().equals(Functions.PROBE))
+                .filter(it -> it.copyAccount().isEmpty())
                 .sorted(Comparator.comparing(FunctionSpec::name))
                 .collect(Collectors.groupingBy(FunctionSpec::region, TreeMap::new, Collectors.toList()));
         all.forEach((region, functions) -> rows

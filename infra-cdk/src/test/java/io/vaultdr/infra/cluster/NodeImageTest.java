@@ -34,7 +34,7 @@ class NodeImageTest {
         return Bare.resources("eu-central-1",
                 stack -> new NodeImage(stack, "Image",
                         new NodeImage.Props(NAMES, NAMES.of("image"), "eu-central-1",
-                                List.of("eu-central-1", "eu-west-1"), PARAMETER, content,
+                                List.of("eu-central-1", "eu-west-1"), NAMES.servers("eu-central-1"), content,
                                 Vpc.fromVpcAttributes(stack, "Vpc",
                                         VpcAttributes.builder()
                                                 .vpcId("vpc-0a1b2c3d4e5f60718")

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.vaultdr.setup.VaultSetup;
 import io.vaultdr.infra.Examples;
 import io.vaultdr.infra.config.Config.Cluster;
 import io.vaultdr.infra.config.Config.MadeCluster;
@@ -13,6 +12,7 @@ import io.vaultdr.infra.config.ConfigFile.Loaded;
 import io.vaultdr.runtime.VaultSettings;
 import io.vaultdr.runtime.VaultSettings.Failover.Strategy;
 import io.vaultdr.runtime.VaultSettings.Tag;
+import io.vaultdr.setup.VaultSetup;
 import io.vaultdr.vault.Login.Intent;
 
 import org.junit.jupiter.api.Test;
@@ -77,14 +77,13 @@ class ClusterReaderTest {
     @Test
     void tellsFunctionsWhatWasMade() {
         Config config = Examples.load("cluster");
-        VaultSettings settings = VaultSettingsMaker.settings(config, config.vaults().getFirst(), "");
+        VaultSettings settings = VaultSettingsMaker.settings(config.vaults().getFirst(), "");
         assertEquals(Optional.of(new VaultSettings.Made(5, "vault-dr-payments-launch", "vault-dr-payments-terminate",
                 Duration.ofHours(2), "vault-dr/payments/recovery-keys", "vault-dr/payments/initialisation",
                 "vault-dr-payments-wipe", "/var/log/openbao/audit.log", true)), settings.home().made());
         assertEquals(settings.home().made(), settings.dr().orElseThrow().made());
         Config brought = Examples.load("automatic");
-        assertEquals(Optional.empty(),
-                VaultSettingsMaker.settings(brought, brought.vaults().getFirst(), "").home().made());
+        assertEquals(Optional.empty(), VaultSettingsMaker.settings(brought.vaults().getFirst(), "").home().made());
     }
 
     @Test
@@ -96,7 +95,7 @@ class ClusterReaderTest {
         }
         Vault vault = config.vaults().getFirst();
         assertFalse(vault.logins().contains(Intent.BREAK_GLASS));
-        assertFalse(VaultSettingsMaker.settings(config, vault, "").home().made().orElseThrow().breakGlass());
+        assertFalse(VaultSettingsMaker.settings(vault, "").home().made().orElseThrow().breakGlass());
         assertTrue(Examples.load("cluster").vaults().getFirst().logins().contains(Intent.BREAK_GLASS));
     }
 
@@ -109,7 +108,7 @@ class ClusterReaderTest {
         if (!(ConfigFile.load(file) instanceof Loaded.Good(Config config))) {
             throw new AssertionError(mistakes(brought).toString());
         }
-        VaultSettings settings = VaultSettingsMaker.settings(config, config.vaults().getFirst(), "");
+        VaultSettings settings = VaultSettingsMaker.settings(config.vaults().getFirst(), "");
         assertEquals(Optional.empty(), settings.home().made());
         assertTrue(VaultSetup.intents(settings).contains(Intent.RETIRE));
     }
@@ -207,7 +206,7 @@ class ClusterReaderTest {
     }
 
     @Test
-    void aMadeDrSideOfABroughtHomeIsToldHomesKey() throws IOException {
+    void aMadeDrSideOfABroughtHomeNeedsHomesKey() throws IOException {
         String yaml = example("cluster");
         String brought = yaml.substring(0, yaml.indexOf("      cluster:\n        zone"))
                 + "      instances: { vault-dr: payments-home }\n" + yaml.substring(yaml.indexOf("    dr:\n"));

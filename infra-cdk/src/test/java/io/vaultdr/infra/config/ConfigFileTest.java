@@ -266,7 +266,7 @@ class ConfigFileTest {
                         + " since that much is lost at the worst"),
                 mistakes(automatic).stream().map(it -> it.replaceAll("^line \\d+: ", "")).toList());
         assertEquals(
-                List.of("vaults.payments.stage: read automatic with 1 vantages outside eu-west-1,"
+                List.of("vaults.payments.stage: read automatic with 1 regions that watch from outside eu-west-1,"
                         + " expected 2 at least under 'vantages': one can't tell a lost region from a lost link"),
                 mistakes(automatic.replace("approvalTimeout: 2h", "acceptedLoss: 20m")).stream()
                         .map(it -> it.replaceAll("^line \\d+: ", ""))
@@ -277,9 +277,9 @@ class ConfigFileTest {
     void whoIsProbedHasAVantageBesideItsDrCluster() throws IOException {
         String observe = Files.readString(Examples.DIRECTORY.resolve("observe.yaml")).replaceAll("ca: .*", "");
         assertEquals(
-                List.of("line 10: vaults.payments.stage: read observe without a vantage in"
+                List.of("line 10: vaults.payments.stage: read observe without a region that watches from"
                         + " eu-central-1, expected 'vantages.eu-central-1: { vpc, subnets"
-                        + " }' at the top: only a vantage there sees whether the DR side is"
+                        + " }' at the top: only health checks from there show whether the DR side is"
                         + " ready, and without it every failover is held"),
                 mistakes(observe.replace("  eu-central-1: {", "  eu-north-1: {")));
         assertEquals(List.of(),
@@ -342,8 +342,8 @@ class ConfigFileTest {
                 List.of("line 3: vaults.payments.copyAccount: read '444455556666' without copyTo,"
                         + " expected copyTo as well: the region of the copy there",
                         "line 3: vaults.payments.copyAccount: read '444455556666' without account,"
-                                + " expected 'account' at the top as well: which one is home's"
-                                + " mustn't hang on who is signed in"),
+                                + " expected 'account' at the top as well: home's account"
+                                + " must not depend on who is signed in"),
                 mistakes(SMALLEST.replace("stage: backup", copy + "'444455556666'")).stream()
                         .map(it -> it.replaceAll("^line \\d+", "line 3"))
                         .toList());
