@@ -40,7 +40,7 @@ ARNS = {
 
 
 class Template:
-    """A template whose references are told as texts; one that it can't tell ends the judgement."""
+    """A template whose references are resolved to texts; one that can't be resolved ends the judgement."""
 
     def __init__(self, path):
         self.resources = json.loads(path.read_text())["Resources"]
@@ -53,9 +53,9 @@ class Template:
             id=logical.lower() if kind == "AWS::S3::Bucket" else logical,
             account=ACCOUNT, region="eu-west-1", uuid="0a1b2c3d-4e5f-6071-8293-a4b5c6d7e8f9")
 
-    def told(self, value):
+    def resolved(self, value):
         if isinstance(value, list):
-            return [self.told(item) for item in value]
+            return [self.resolved(item) for item in value]
         if isinstance(value, (bool, int, float)):
             return json.dumps(value)  # IAM takes both, parliament only texts
         if not isinstance(value, dict):
@@ -71,15 +71,15 @@ class Template:
             if key == "Fn::GetAtt" and of[1] == "Arn":
                 return self.arn(of[0])
             if key == "Fn::Join":
-                return of[0].join(self.told(part) for part in of[1])
+                return of[0].join(self.resolved(part) for part in of[1])
             if key == "Ref" or key.startswith("Fn::"):
                 sys.exit(f"judge: {json.dumps(value)} in a policy: tell judge.py what it stands for")
-        return {key: self.told(item) for key, item in value.items()}
+        return {key: self.resolved(item) for key, item in value.items()}
 
     def policies(self):
         for logical, resource in self.resources.items():
             for path, document in documents(resource.get("Properties", {}), ()):
-                yield logical, resource["Type"], path, self.told(document)
+                yield logical, resource["Type"], path, self.resolved(document)
 
 
 def documents(value, path):

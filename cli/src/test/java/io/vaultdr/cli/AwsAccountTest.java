@@ -23,8 +23,8 @@ class AwsAccountTest {
             "ExpiredTokenException, your AWS credentials have expired",
             "InvalidClientTokenId,  AWS doesn't know your credentials",
             "AccessDenied,          ''"})
-    void tellsFromAServicesAnswerThatNobodyIsSignedIn(String code, String told) {
-        assertTold(told,
+    void tellsFromAServicesAnswerThatNobodyIsSignedIn(String code, String expected) {
+        assertExplained(expected,
                 AwsServiceException.builder()
                         .awsErrorDetails(AwsErrorDetails.builder().errorCode(code).errorMessage("no").build())
                         .build());
@@ -35,8 +35,8 @@ class AwsAccountTest {
             "Unable to load credentials from any of the providers in the chain …,             no AWS credentials found",
             "Profile file contained no credentials for profile 'copy': ProfileFile(…), Profile file contained no credentials for profile 'copy'. Sign in",
             "Unable to execute HTTP request: Connection refused,                              ''"})
-    void tellsFromTheSdksWordsThatThereAreNoCredentials(String said, String told) {
-        assertTold(told, SdkClientException.create(said));
+    void tellsFromTheSdksWordsThatThereAreNoCredentials(String said, String expected) {
+        assertExplained(expected, SdkClientException.create(said));
     }
 
     @Test
@@ -44,8 +44,8 @@ class AwsAccountTest {
         assertEquals(Optional.empty(), AwsAccount.signedOut(new IllegalStateException("expired")));
     }
 
-    private static void assertTold(String told, SdkException e) {
+    private static void assertExplained(String expected, SdkException e) {
         Optional<String> answer = AwsAccount.signedOut(new Failure.Terminal("look", "nothing", "Repeat it.", e));
-        assertTrue(told.isEmpty() ? answer.isEmpty() : answer.orElse("").startsWith(told), answer::toString);
+        assertTrue(expected.isEmpty() ? answer.isEmpty() : answer.orElse("").startsWith(expected), answer::toString);
     }
 }

@@ -6,15 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.vaultdr.aws.AwsClients;
 import io.vaultdr.aws.S3Bucket;
 import io.vaultdr.aws.S3Proofs;
-import io.vaultdr.setup.VaultSetup;
 import io.vaultdr.model.Epoch;
-import io.vaultdr.model.VaultId;
 import io.vaultdr.model.Secret;
 import io.vaultdr.model.Side;
+import io.vaultdr.model.VaultId;
 import io.vaultdr.promotion.LastSeen;
 import io.vaultdr.promotion.NodeCommands;
 import io.vaultdr.runtime.Json;
 import io.vaultdr.runtime.VaultSettings;
+import io.vaultdr.setup.VaultSetup;
 import io.vaultdr.snapshot.Archive;
 import io.vaultdr.snapshot.Manifest;
 import io.vaultdr.testing.BaoCluster;
@@ -70,7 +70,7 @@ abstract class ClusterRestoreCases {
     final BaoCluster source = BaoCluster.running(1);
     final BaoCluster target = BaoCluster.blank(3, Optional.empty(), Optional.of(source.seal()));
     final List<String> asked = new ArrayList<>();
-    StringWriter told = new StringWriter();
+    StringWriter printed = new StringWriter();
     String id = "";
     List<String> beside = List.of();
 
@@ -103,7 +103,7 @@ abstract class ClusterRestoreCases {
         target.nodes().forEach(BaoServer::wipe);
         target.nodes().getFirst().start();
         asked.clear();
-        told = new StringWriter();
+        printed = new StringWriter();
         try (Stream<Path> files = Files.list(scratch)) {
             for (Path file : files.toList()) {
                 Files.delete(file);
@@ -124,7 +124,7 @@ abstract class ClusterRestoreCases {
                 List.of(new S3Bucket(aws, new VaultSettings.Bucket(REGION, BUCKET, Moto.ACCOUNT), VAULT, CLOCK)),
                 List.of(new S3Proofs(aws, new VaultSettings.Bucket(REGION, BUCKET, Moto.ACCOUNT), CLOCK)), () -> beside,
                 () -> Optional.of(new LastSeen(TAKEN.plusSeconds(90), OptionalLong.of(index + 50))), commands,
-                ManualSteps.DOCUMENTS, Optional.empty(), CLOCK), scratch, new PrintWriter(told));
+                ManualSteps.DOCUMENTS, Optional.empty(), CLOCK), scratch, new PrintWriter(printed));
     }
 
     /** An operator who does what is asked, and starts the other nodes after the restart. */
@@ -134,7 +134,7 @@ abstract class ClusterRestoreCases {
         return (cluster, document, limit) -> {
             asked.add(document);
             Thread operator = Thread.ofVirtual().start(() -> {
-                Eventually.await("being asked", Duration.ofSeconds(10), () -> told.toString().contains("▶ Restart"));
+                Eventually.await("being asked", Duration.ofSeconds(10), () -> printed.toString().contains("▶ Restart"));
                 target.nodes().getFirst().restart();
                 target.nodes().getFirst().awaitHealth(200, Duration.ofSeconds(30));
                 target.nodes().subList(1, 3).forEach(BaoServer::start);

@@ -16,7 +16,7 @@ class ClusterRestoreIT extends ClusterRestoreCases {
     void restoresReadsTheCanaryAndLetsTheOthersJoinAndIsRefusedWhereThatServes() {
         int exit = restore(this::byHand, true);
 
-        String text = told.toString();
+        String text = printed.toString();
         assertAll(() -> assertEquals(ExitCode.OK, exit, text), () -> assertEquals(List.of("restart"), asked),
                 () -> assertTrue(text.contains("at most 90 s of writes (about 50 Raft"), text),
                 () -> assertTrue(text.contains("The canary that was written just before"), text),
@@ -26,9 +26,9 @@ class ClusterRestoreIT extends ClusterRestoreCases {
 
         // Its cluster id is the snapshot's, and it is no restore that was begun.
         asked.clear();
-        told = new StringWriter();
+        printed = new StringWriter();
         assertEquals(ExitCode.NO, restore(this::byHand, true));
-        assertTrue(told.toString().contains("is active, so the cluster serves"), told.toString());
+        assertTrue(printed.toString().contains("is active, so the cluster serves"), printed.toString());
         assertEquals(List.of(), asked);
     }
 
@@ -43,7 +43,7 @@ class ClusterRestoreIT extends ClusterRestoreCases {
     void aVaultThatMayFailOverMeanwhileIsRefused() {
         beside = List.of("The vault may fail over by itself meanwhile.");
         assertEquals(ExitCode.NO, restore(this::byHand, true));
-        assertTrue(told.toString().contains("may fail over by itself"), told.toString());
+        assertTrue(printed.toString().contains("may fail over by itself"), printed.toString());
         beside = List.of();
     }
 
@@ -51,7 +51,7 @@ class ClusterRestoreIT extends ClusterRestoreCases {
     void twoBlankNodesAreRefused() {
         target.nodes().get(1).start();
         assertEquals(ExitCode.NO, restore(this::byHand, true));
-        assertTrue(told.toString().contains("2 nodes are blank"), told.toString());
+        assertTrue(printed.toString().contains("2 nodes are blank"), printed.toString());
         assertEquals(501, target.nodes().getFirst().health());
     }
 

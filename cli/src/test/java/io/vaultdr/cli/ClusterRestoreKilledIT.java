@@ -20,8 +20,8 @@ class ClusterRestoreKilledIT extends ClusterRestoreCases {
 
         int exit = restore(this::byHand, true);
 
-        assertEquals(ExitCode.OK, exit, told.toString());
-        assertTrue(told.toString().contains("It continues where it stopped"), told.toString());
+        assertEquals(ExitCode.OK, exit, printed.toString());
+        assertTrue(printed.toString().contains("It continues where it stopped"), printed.toString());
         assertEquals(List.of("restart"), asked);
         assertEquals("n-1", canary());
     }

@@ -81,7 +81,7 @@ class ControlCommandsIT {
     }
 
     @Test
-    void whatTheFunctionCouldNotDoIsToldWithoutAStackTrace() {
+    void whatTheFunctionCouldNotDoIsReportedWithoutAStackTrace() {
         headers = Map.of("X-Amz-Function-Error", "Unhandled");
         body = "{\"errorMessage\":\"read the ledger: timed out\",\"stackTrace\":[\"at x\"]}";
         Run run = Run.of("pause", "payments", "--region", "eu-central-1", "--reason", "patching");

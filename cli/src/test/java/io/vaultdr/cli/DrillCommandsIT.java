@@ -153,7 +153,7 @@ class DrillCommandsIT {
     }
 
     @Test
-    void whatWasAlteredIsTold(@TempDir Path folder) throws Exception {
+    void whatWasAlteredIsReported(@TempDir Path folder) throws Exception {
         Path report = signed(folder, report());
         Files.writeString(report, Files.readString(report).replace("MET", "FAILED"));
         Path der = Files.write(folder.resolve("public.der"), key.getPublic().getEncoded());

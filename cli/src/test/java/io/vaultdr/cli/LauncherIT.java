@@ -142,7 +142,7 @@ class LauncherIT {
             "mvn,     3.6.3,  needs Maven 3.8 or newer; found: 3.6.3.",
             "python3, '',     needs Python 3.10 or newer with its venv module; found: no python3",
             "python3, 3.9,    needs Python 3.10 or newer with its venv module; found: Python 3.9 ("})
-    void tellsInOneLineWhichToolIsMissingOrTooOld(String tool, String version, String told) throws Exception {
+    void tellsInOneLineWhichToolIsMissingOrTooOld(String tool, String version, String message) throws Exception {
         changeASource();
         if (tool.equals("java")) {
             jdk(version);
@@ -151,7 +151,7 @@ class LauncherIT {
         } else {
             tool(tool, "echo " + version);
         }
-        assertRefused(told, vaultDr("rehearse"));
+        assertRefused(message, vaultDr("rehearse"));
     }
 
     @Test
@@ -194,8 +194,8 @@ class LauncherIT {
         Files.createSymbolicLink(lock, Path.of(Long.toString(ProcessHandle.current().pid())));
         Process waiting = start(Map.of(), "bash", copy.resolve("vault-dr").toString(), "rehearse");
         try (BufferedReader err = waiting.errorReader()) {
-            String told = String.valueOf(err.readLine());
-            assertTrue(told.contains("another call is building"), told);
+            String message = String.valueOf(err.readLine());
+            assertTrue(message.contains("another call is building"), message);
 
             Files.setLastModifiedTime(copy.resolve("cli/target/class-path"), FileTime.from(Instant.now()));
             Files.delete(lock);
@@ -216,8 +216,9 @@ class LauncherIT {
         assertRefused("the package index can't be reached. Check network", run);
     }
 
-    private static void assertRefused(String told, Run run) {
-        assertAll(run::toString, () -> assertEquals(2, run.exit()), () -> assertTrue(run.err().contains(told), told),
+    private static void assertRefused(String message, Run run) {
+        assertAll(run::toString, () -> assertEquals(2, run.exit()),
+                () -> assertTrue(run.err().contains(message), message),
                 () -> assertEquals(1, run.err().lines().count()));
     }
 

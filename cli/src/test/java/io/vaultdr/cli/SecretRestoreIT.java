@@ -50,7 +50,7 @@ class SecretRestoreIT {
     private final BaoCluster cluster = BaoCluster.running(1);
     private final VaultClient node = new HttpVaultClients(any -> Optional.empty(), HttpVaultClients.Limits.DEFAULT)
             .at(Clusters.of(cluster.addresses()), cluster.addresses().getFirst());
-    private StringWriter told = new StringWriter();
+    private StringWriter printed = new StringWriter();
 
     @BeforeAll
     void mount() {
@@ -67,7 +67,7 @@ class SecretRestoreIT {
     @BeforeEach
     void nothingThere() {
         cluster.call("DELETE", "secret/metadata/team/db", null).expect();
-        told = new StringWriter();
+        printed = new StringWriter();
     }
 
     @Test
@@ -76,9 +76,9 @@ class SecretRestoreIT {
 
         assertEquals("{\"password\":\"hunter2\",\"port\":5432,\"user\":\"app\"}",
                 cluster.call("GET", "secret/data/team/db", null).expect().data().path("data").toString());
-        assertAll(() -> assertTrue(told.toString().contains("replaces nothing"), told.toString()),
-                () -> assertTrue(told.toString().contains("  + password\n"), told.toString()),
-                () -> assertTrue(!told.toString().contains("hunter2"), told.toString()));
+        assertAll(() -> assertTrue(printed.toString().contains("replaces nothing"), printed.toString()),
+                () -> assertTrue(printed.toString().contains("  + password\n"), printed.toString()),
+                () -> assertTrue(!printed.toString().contains("hunter2"), printed.toString()));
     }
 
     @Test
@@ -87,7 +87,7 @@ class SecretRestoreIT {
 
         assertEquals(ExitCode.NO, writeBack(true, _ -> false));
 
-        String text = told.toString();
+        String text = printed.toString();
         assertAll(() -> assertTrue(text.contains("  - more: \"x\" → nothing"), text),
                 () -> assertTrue(text.contains("  ~ password: \"changed\" → \"hunter2\""), text),
                 () -> assertTrue(text.contains("  + port: nothing → 5432"), text),
@@ -204,7 +204,7 @@ class SecretRestoreIT {
     }
 
     private SecretRestore restore() {
-        return new SecretRestore(new PrintWriter(told));
+        return new SecretRestore(new PrintWriter(printed));
     }
 
     private Secret token() {

@@ -104,9 +104,9 @@ class UploadCommandIT {
                 () -> assertTrue(run.err().contains("vault-dr-payments-backup-eu-central-1 makes it"), run.err()));
     }
 
-    private static void assertRefused(String told, Run run) {
-        assertAll(told, () -> assertEquals(ExitCode.USAGE, run.exit()),
-                () -> assertTrue(run.err().contains(told), run.err()));
+    private static void assertRefused(String message, Run run) {
+        assertAll(message, () -> assertEquals(ExitCode.USAGE, run.exit()),
+                () -> assertTrue(run.err().contains(message), run.err()));
     }
 
     private static Run upload(String example, Path file, String... more) {

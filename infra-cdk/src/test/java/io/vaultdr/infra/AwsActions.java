@@ -22,7 +22,7 @@ final class AwsActions {
      *
      * @see <a href="https://github.com/NOAA-OWP/hydrovis/issues/837">What Step Functions answers</a>
      */
-    private static final String UNTOLD = "states:SendTaskSuccess";
+    private static final String UNLISTED = "states:SendTaskSuccess";
 
     private AwsActions() {}
 
@@ -49,8 +49,8 @@ final class AwsActions {
         if (resource.equals("*") || action.endsWith("*")) {
             return true;
         }
-        String told = action.equals(UNTOLD) ? "states:StartExecution" : action;
-        String[] name = told.toLowerCase(Locale.ROOT).split(":");
+        String listed = action.equals(UNLISTED) ? "states:StartExecution" : action;
+        String[] name = listed.toLowerCase(Locale.ROOT).split(":");
         JsonNode service = SERVICES.path(name[0]);
         return service.at("/Actions/" + name[1] + "/Resources")
                 .valueStream()

@@ -32,7 +32,7 @@ record AwsRule(String type, String path, Check check, String source) {
     record Check(String expected, BiPredicate<JsonNode, Resource> holds) {}
 
     /**
-     * A resource, its references told as texts.
+     * A resource, its references resolved to texts.
      *
      * @param all what is made beside it
      */
@@ -46,7 +46,7 @@ record AwsRule(String type, String path, Check check, String source) {
             template.get("Resources")
                     .properties()
                     .forEach(it -> all.add(new Resource(all, stack, it.getKey(), it.getValue().get("Type").asText(),
-                            told(it.getValue().path("Properties"), template.get("Resources"), stack))));
+                            resolved(it.getValue().path("Properties"), template.get("Resources"), stack))));
             all.add(new Resource(all, stack, "", AwsRules.STACK, template.put("Name", stack.name())));
         }
         return all;
@@ -128,7 +128,7 @@ record AwsRule(String type, String path, Check check, String source) {
                 .count() <= most);
     }
 
-    /** No other resource that has its name where names are told apart: in its region, its account or everywhere. */
+    /** No other resource that has its name where names must be unique: in its region, its account or everywhere. */
     static Check once(Place place, String property) {
         return new Check("a name that nothing else has in its " + place,
                 (value, of) -> of.all()
@@ -144,10 +144,10 @@ record AwsRule(String type, String path, Check check, String source) {
     }
 
     /** What CloudFormation makes of {@code value}, as far as a template tells; what is made later gets a likely ARN. */
-    private static JsonNode told(JsonNode value, JsonNode resources, Assembled stack) {
+    private static JsonNode resolved(JsonNode value, JsonNode resources, Assembled stack) {
         if (value.isArray()) {
             ArrayNode all = Synthesised.JSON.createArrayNode();
-            value.forEach(it -> all.add(told(it, resources, stack)));
+            value.forEach(it -> all.add(resolved(it, resources, stack)));
             return all;
         }
         if (!value.isObject()) {
@@ -168,13 +168,13 @@ record AwsRule(String type, String path, Check check, String source) {
                     : name(id, resources));
         }
         if (value.has("Fn::Join")) {
-            List<String> parts = told(value.at("/Fn::Join/1"), resources, stack).valueStream()
+            List<String> parts = resolved(value.at("/Fn::Join/1"), resources, stack).valueStream()
                     .map(JsonNode::asText)
                     .toList();
             return TextNode.valueOf(String.join(value.at("/Fn::Join/0").asText(), parts));
         }
         ObjectNode all = Synthesised.JSON.createObjectNode();
-        value.properties().forEach(it -> all.set(it.getKey(), told(it.getValue(), resources, stack)));
+        value.properties().forEach(it -> all.set(it.getKey(), resolved(it.getValue(), resources, stack)));
         return all;
     }
 

@@ -156,7 +156,7 @@ class ClusterStackTest {
     }
 
     @Test
-    void aNodeIsToldAllButSecrets() {
+    void aNodesSettingsHoldAllButSecrets() {
         JsonNode home = node(warm(), HOME, "/vault-dr/payments/node-home");
         assertEquals(Synthesised.json("""
                         {"vault": "payments", "side": "home", "region": "eu-west-1",

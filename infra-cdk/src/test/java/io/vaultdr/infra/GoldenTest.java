@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 class GoldenTest {
     private static final Path GOLDEN = Examples.DIRECTORY.resolveSibling("src/test/resources/golden");
 
-    /** How the record begins that a node is told. */
+    /** How the JSON of a node's settings begins. */
     private static final String NODE = "{\"vault\"";
 
     private static final Pattern ASSET = Pattern.compile("[0-9a-f]{64}\\.zip");

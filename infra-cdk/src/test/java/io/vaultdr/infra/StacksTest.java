@@ -465,7 +465,7 @@ class StacksTest {
     }
 
     @Test
-    void eachAccountIsToldWhoseTheBucketsAre() {
+    void eachAccountKnowsWhoseTheBucketsAre() {
         Synthesised apart = Synthesised.apart();
         VaultSettings home = apart.settings(HOME).read(VaultSettings.class);
         VaultSettings copy = apart.settings(COPY).read(VaultSettings.class);

@@ -60,9 +60,9 @@ class SteppingDownTest {
         assertEquals(List.of(), deleted);
         assertFalse(after.templates().containsKey("vault-dr-payments-failover"));
         for (String region : List.of("eu-west-1", "eu-central-1")) {
-            JsonNode told = after.properties("vault-dr-payments-backup-" + region, "AWS::SSM::Parameter", "Name",
+            JsonNode parameter = after.properties("vault-dr-payments-backup-" + region, "AWS::SSM::Parameter", "Name",
                     "/vault-dr/payments/stage");
-            assertEquals(stage, told.get("Value").asText(), "what is left over reads it here");
+            assertEquals(stage, parameter.get("Value").asText(), "what is left over reads it here");
         }
     }
 

@@ -154,7 +154,7 @@ public record Synthesised(List<Assembled> stacks, Map<String, JsonNode> template
         return files;
     }
 
-    /** What the functions of a stack are told, as they read it. */
+    /** The settings of a stack's functions, as they read them. */
     Settings settings(String stack) {
         JsonNode layer = resources(stack, LAYER).values().iterator().next();
         return new Settings("anywhere", content(outdir, layer).resolve("vault-dr"));

@@ -173,15 +173,15 @@ def devices(value, labels=()):
     kind, path = labels
     options = fields.get("options", ())
     bodies = options if isinstance(options, list) else [options]
-    told = {item.names[0]: item.value for body in bodies for item in body}
-    if not all(isinstance(it, str) for it in told.values()):
+    settings = {item.names[0]: item.value for body in bodies for item in body}
+    if not all(isinstance(it, str) for it in settings.values()):
         raise Unknown(f'the options of audit "{kind}" "{path}" aren\'t understood')
     if kind == "http":
-        told.update({name: "(withheld)" for name in SECRETS if name in told})
+        settings.update({name: "(withheld)" for name in SECRETS if name in settings})
     device = {
         "type": kind,
         "description": fields.get("description", ""),
-        "options": told,
+        "options": settings,
         "local": fields.get("local", "") == "true",
     }
     return [(path.rstrip("/") + "/", device)]

@@ -461,7 +461,7 @@ def parameter_of(instance):
     return answer["Parameter"]["Value"]
 
 
-def told(instance):
+def read_settings(instance):
     """The settings of the node, and the text of the parameter."""
     text = parameter_of(instance)
     node, mistakes, unknown = node_of(text)
@@ -989,8 +989,8 @@ def write_server_files(node, instance, owner):
 def boot():
     instance = instance_of_metadata()
     CONTEXT.update(instance=instance.id)
-    say("INFO", "instance", f"{instance.address} in {instance.zone}, told by {instance.parameter}")
-    node, text = told(instance)
+    say("INFO", "instance", f"{instance.address} in {instance.zone}, settings in {instance.parameter}")
+    node, text = read_settings(instance)
     CONTEXT.update(vault=node.vault, side=node.side)
     try:
         make_directory(directory(), 0o755, itself())
@@ -1056,7 +1056,7 @@ class Watch:
         try:
             text = (directory() / "node.json").read_text(encoding="utf-8")
         except OSError as e:
-            self.once("WARN", "unknown-node", f"boot has told nothing yet ({e.strerror})")
+            self.once("WARN", "unknown-node", f"boot has stored no settings yet ({e.strerror})")
             return
         if text == self.text:
             return

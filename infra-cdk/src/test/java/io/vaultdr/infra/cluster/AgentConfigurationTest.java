@@ -18,11 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/** What a node's agent is told. */
+/** The configuration of a node's agent. */
 class AgentConfigurationTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private static JsonNode told(WatchedCluster cluster) {
+    private static JsonNode configuration(WatchedCluster cluster) {
         try {
             return JSON.readTree(AgentConfiguration.json(cluster));
         } catch (IOException e) {
@@ -38,7 +38,7 @@ class AgentConfigurationTest {
 
     @Test
     void letsOnlyNamedMetricsLeaveTheNode() {
-        JsonNode scrape = told(Watched.cluster(Side.HOME)).at("/prometheus/scrape_configs/0");
+        JsonNode scrape = configuration(Watched.cluster(Side.HOME)).at("/prometheus/scrape_configs/0");
         JsonNode keep = scrape.at("/metric_relabel_configs/0");
         assertEquals("keep", keep.get("action").asText());
         assertEquals(ServerMetric.of(Edition.OPENBAO).stream().map(ServerMetric::served).toList(),
@@ -49,7 +49,7 @@ class AgentConfigurationTest {
 
     @Test
     void declaresEachOfThemOnceAndByItsQuantile() {
-        JsonNode declarations = told(Watched.cluster(Side.DR))
+        JsonNode declarations = configuration(Watched.cluster(Side.DR))
                 .at("/agent/logs/metrics_collected/prometheus/emf_processor")
                 .get("metric_declaration");
         List<String> declared = new ArrayList<>();
@@ -69,14 +69,14 @@ class AgentConfigurationTest {
 
     @Test
     void knowsReplicationOnlyWhereTheServerHasIt() {
-        assertFalse(told(Watched.cluster(Side.HOME)).toString().contains("replication"));
-        assertTrue(told(Watched.cluster(Side.HOME, Edition.VAULT, "m7g.large")).toString()
+        assertFalse(configuration(Watched.cluster(Side.HOME)).toString().contains("replication"));
+        assertTrue(configuration(Watched.cluster(Side.HOME, Edition.VAULT, "m7g.large")).toString()
                 .contains("vault_replication_wal_last_dr_wal"));
     }
 
     @Test
     void shipsTheAuditLogAndNamesNoInstanceInMetrics() {
-        JsonNode agent = told(Watched.cluster(Side.HOME)).get("agent");
+        JsonNode agent = configuration(Watched.cluster(Side.HOME)).get("agent");
         JsonNode file = agent.at("/logs/logs_collected/files/collect_list/0");
         assertEquals("/var/log/openbao/audit.log", file.get("file_path").asText());
         assertEquals("/vault-dr/payments-home/audit", file.get("log_group_name").asText());

@@ -129,7 +129,7 @@ class ImageScriptsIT {
     }
 
     @Test
-    void agentIsToldWhatItsParameterSays() throws Exception {
+    void agentGetsWhatItsParameterSays() throws Exception {
         Path control = Files.writeString(directory.resolve("ctl"), "#!/bin/sh\necho \"ctl $*\"\n");
         assertTrue(control.toFile().setExecutable(true));
         HttpServer metadata = metadata("/vault-dr/payments/node-home");
@@ -148,11 +148,11 @@ class ImageScriptsIT {
             ssm.putParameter(r -> r.name("/vault-dr/payments/agent-home")
                     .type(ParameterType.STRING)
                     .value("{\"agent\":{\"of\":\"{instance_id}\"},\"prometheus\":{\"job\":1}}"));
-            Run told = agent(metadata, moto, control);
-            assertEquals(0, told.status(), told.output());
+            Run configured = agent(metadata, moto, control);
+            assertEquals(0, configured.status(), configured.output());
             Path etc = directory.resolve("etc");
-            assertTrue(told.output().contains("ctl -a fetch-config -m ec2 -s -c file:" + etc + "/agent.json"),
-                    told.output());
+            assertTrue(configured.output().contains("ctl -a fetch-config -m ec2 -s -c file:" + etc + "/agent.json"),
+                    configured.output());
             assertTrue(Files.readString(etc.resolve("agent.json")).contains("\"of\": \"i-0a1b2c3d4e5f60718\""));
             assertEquals(Path.of(AgentConfiguration.PROMETHEUS_FILE).getFileName(),
                     etc.resolve("prometheus.yaml").getFileName());

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 
-/** What people get wrong in their first file, and what they are told. */
+/** What people get wrong in their first file, and the messages that they get. */
 class MistakesTest {
     private static final String RIGHT = """
             account: "111122223333"
@@ -85,12 +85,12 @@ class MistakesTest {
     /** The example that a message ends with is put where the mistake was, and has to be right there. */
     @ParameterizedTest
     @CsvFileSource(resources = "/mistakes.csv", delimiter = '|', quoteCharacter = '`')
-    void tellsOneMistakeAndAnExampleThatIsRight(String right, String wrong, String told) throws IOException {
+    void tellsOneMistakeAndAnExampleThatIsRight(String right, String wrong, String message) throws IOException {
         assertTrue(RIGHT.contains(right.translateEscapes()), right);
         String yaml = RIGHT.replaceFirst("\\Q" + right.translateEscapes() + "\\E",
                 Matcher.quoteReplacement(wrong.translateEscapes()));
         List<ConfigMistake> mistakes = mistakes(yaml);
-        assertEquals(List.of(told), mistakes.stream().map(ConfigMistake::toString).toList());
+        assertEquals(List.of(message), mistakes.stream().map(ConfigMistake::toString).toList());
         String[] example = mistakes.getFirst().expected().split(", for example ");
         if (example.length == 2) {
             assertEquals(List.of(), mistakes(repaired(yaml, mistakes.getFirst(), example[1])));

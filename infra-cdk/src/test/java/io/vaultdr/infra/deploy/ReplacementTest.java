@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.vaultdr.infra.Synthesised;
 import io.vaultdr.testing.Environment;
 
@@ -30,9 +31,12 @@ class ReplacementTest {
     private static final JsonNode TYPES = read(SCHEMAS.resolve("providers/eu-west-1.json"));
     private static final Map<String, JsonNode> READ = new HashMap<>();
 
-    /** A vault climbs the ladder and steps down: the functions' network is named anew on the way, and nothing else. */
+    /**
+     * A vault goes through all stages and steps down: the functions' network is named anew on the way, and nothing
+     * else.
+     */
     @Test
-    void nothingStatefulIsReplacedOnTheLadder() {
+    void nothingStatefulIsReplacedBetweenStages() {
         Set<String> replaced = new TreeSet<>();
         Map<String, JsonNode> before = new HashMap<>();
         for (Synthesised stage : Stream

@@ -1,4 +1,4 @@
-/** Deployments of the stacks on an engine that isn't ours, up the ladder and down again. */
+/** Deployments of the stacks on an engine that isn't ours, through all stages and back. */
 @NullMarked
 package io.vaultdr.infra.deploy;
 

@@ -107,7 +107,7 @@ final class Machine implements AutoCloseable {
     }
 
     /** Writes the machine's parameter. */
-    Machine told(Object settings) {
+    Machine withSettings(Object settings) {
         try {
             String text = settings instanceof String it ? it : Json.MAPPER.writeValueAsString(settings);
             moto.clients()
@@ -208,7 +208,7 @@ final class Machine implements AutoCloseable {
         Files.writeString(directory.resolve("active"), "");
     }
 
-    /** All that systemctl was told. */
+    /** All calls of systemctl. */
     List<String> calls() throws IOException {
         Path calls = directory.resolve("calls");
         return Files.exists(calls) ? Files.readAllLines(calls) : List.of();

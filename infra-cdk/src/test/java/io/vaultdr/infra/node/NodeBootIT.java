@@ -141,7 +141,7 @@ class NodeBootIT {
             ObjectNode settings = machine.settings(port, sealKey);
             ((ArrayNode) settings.at("/join/addresses")).add("https://127.0.0.2:" + port)
                     .add("https://127.0.0.3:" + port);
-            Run run = machine.told(settings).boot();
+            Run run = machine.withSettings(settings).boot();
             assertEquals(0, run.status(), run.output());
             assertTrue(machine.active());
             assertEquals("started", run.lines().getLast().path("event").asText());
@@ -172,7 +172,7 @@ class NodeBootIT {
                 "options":{"file_path":"stdout"}}}}]""".formatted(first.directory().resolve("audit/audit.log")),
                 first.configuration().path("audit").toString());
 
-        metricsAreToldOnThisMachineOnly(first, port);
+        metricsAreServedOnThisMachineOnly(first, port);
         aSecondBootChangesNothing(second);
 
         second.stop();
@@ -189,7 +189,7 @@ class NodeBootIT {
         return node.raftConfiguration(token).stream().map(RaftServer::nodeId).sorted().toList();
     }
 
-    private static void metricsAreToldOnThisMachineOnly(Machine machine, int port) throws Exception {
+    private static void metricsAreServedOnThisMachineOnly(Machine machine, int port) throws Exception {
         try (HttpClient http = HttpClient.newHttpClient()) {
             String local = "http://" + machine.metrics() + "/v1/sys/";
             HttpRequest ask = HttpRequest.newBuilder(URI.create(local + "metrics?format=prometheus")).build();
@@ -228,7 +228,7 @@ class NodeBootIT {
         secret("payments/renewed", tlsSecret(tls));
         Machine machine = machine();
         ObjectNode settings = machine.settings(8200, sealKey).put("tlsSecret", "payments/renewed");
-        Run run = machine.told(settings).boot();
+        Run run = machine.withSettings(settings).boot();
         assertEquals(0, run.status(), run.output());
         for (String file : List.of("certificate", "private_key", "ca")) {
             assertMode("rw-------", machine.etc().resolve("tls/" + file + ".pem"));
@@ -273,7 +273,7 @@ class NodeBootIT {
         Machine machine = machine();
         ObjectNode settings = machine.settings(8200, sealKey);
         Marks.in(settings).may(DR, Marks.bucket(DR)).may(WITNESS, Marks.bucket(WITNESS));
-        machine.told(settings);
+        machine.withSettings(settings);
         for (String region : List.of(DR, WITNESS)) {
             Marks.put(moto, region, 7);
             Run refused = machine.boot();
@@ -296,7 +296,7 @@ class NodeBootIT {
         Machine machine = machine();
         ObjectNode settings = machine.settings(8200, sealKey);
         Marks.in(settings).may(DR, "not-there").may(WITNESS, Marks.bucket(WITNESS));
-        machine.told(settings.put("selfFence", true));
+        machine.withSettings(settings.put("selfFence", true));
 
         // One that can be read and holds none is enough.
         Run run = machine.boot();
@@ -316,12 +316,12 @@ class NodeBootIT {
             ObjectNode settings = machine.settings(8200, sealKey).put("pages", paged.topic());
             Marks.in(settings).may(DR, "not-there").may(WITNESS, "nor-there");
 
-            Run refused = machine.told(settings.put("selfFence", true)).boot();
+            Run refused = machine.withSettings(settings.put("selfFence", true)).boot();
             assertEquals(12, refused.status(), refused.output());
             assertFalse(machine.active());
             assertEquals(List.of(), paged.pages());
 
-            Run started = machine.told(settings.put("selfFence", false)).boot();
+            Run started = machine.withSettings(settings.put("selfFence", false)).boot();
             assertEquals(0, started.status(), started.output());
             assertTrue(machine.active());
             assertTrue(started.said("paged"));
@@ -330,16 +330,16 @@ class NodeBootIT {
 
             // A topic that doesn't answer keeps nobody from serving.
             settings.put("pages", paged.topic() + "-gone");
-            Run unpaged = machine.told(settings).boot();
+            Run unpaged = machine.withSettings(settings).boot();
             assertEquals(0, unpaged.status(), unpaged.output());
             assertTrue(unpaged.said("page-unsent"));
         }
     }
 
     @Test
-    void anAwsThatIsAwayIsToldWithinItsLimit() throws Exception {
+    void anAwsThatIsAwayIsReportedWithinItsLimit() throws Exception {
         Machine machine = machine();
-        machine.told(machine.settings(8200, sealKey));
+        machine.withSettings(machine.settings(8200, sealKey));
         Run away = machine.boot(Map.of("AWS_ENDPOINT_URL", "http://127.0.0.1:" + Ports.free()));
         assertEquals(13, away.status(), away.output());
         assertTrue(away.line("parameter-away").path("message").asText().contains("EndpointConnection"), away.output());
@@ -349,9 +349,9 @@ class NodeBootIT {
     }
 
     @Test
-    void allMistakesOfAParameterAreToldAtOnce() throws Exception {
+    void allMistakesOfAParameterAreReportedAtOnce() throws Exception {
         Machine machine = machine();
-        Run run = machine.told("""
+        Run run = machine.withSettings("""
                 {"side": "left", "region": 5, "edition": "consul", "unit": "a b",
                  "serverName": "https://x", "apiPort": "8200", "clusterPort": 70000,
                  "dataDirectory": "data", "auditFile": "/", "tlsSecret": "",
@@ -383,19 +383,19 @@ class NodeBootIT {
     }
 
     @Test
-    void whatDoesntGoTogetherInAParameterIsToldToo() throws Exception {
+    void whatDoesntGoTogetherInAParameterIsReportedToo() throws Exception {
         Machine machine = machine();
         ObjectNode settings = machine.settings(8200, sealKey);
         settings.put("clusterPort", 8200).put("licenceSecret", "l").put("selfFence", true);
         ((ArrayNode) settings.at("/join/addresses")).add("http://10.0.0.1:8200").add(5);
-        String openbao = wrong(machine.told(settings));
+        String openbao = wrong(machine.withSettings(settings));
         assertTrue(openbao.contains("clusterPort: read 8200, expected another port"), openbao);
         assertTrue(openbao.contains("licenceSecret: read \"l\", expected none"), openbao);
         assertTrue(openbao.contains("selfFence: read true, expected false where"), openbao);
         assertTrue(openbao.contains("join.addresses[0]: read \"http://10.0.0.1:8200\""), openbao);
         assertTrue(openbao.contains("join.addresses[1]: read 5, expected https"), openbao);
 
-        String vault = wrong(machine.told(machine.settings(8200, sealKey).put("edition", "VAULT")));
+        String vault = wrong(machine.withSettings(machine.settings(8200, sealKey).put("edition", "VAULT")));
         assertTrue(vault.contains("seal.type: read \"static\", expected awskms"), vault);
 
         ObjectNode plugin = machine.settings(8200, sealKey);
@@ -405,14 +405,14 @@ class NodeBootIT {
                 .putObject("plugin")
                 .put("path", "plugin")
                 .put("sha256", "ABC");
-        String seal = wrong(machine.told(plugin));
+        String seal = wrong(machine.withSettings(plugin));
         assertTrue(seal.contains("seal.key: read nothing"), seal);
         assertTrue(seal.contains("seal.plugin.path: read \"plugin\""), seal);
         assertTrue(seal.contains("seal.plugin.sha256: read \"ABC\""), seal);
 
-        String elsewhere = wrong(machine.told(machine.settings(8200, sealKey).put("region", "eu-west-3")));
+        String elsewhere = wrong(machine.withSettings(machine.settings(8200, sealKey).put("region", "eu-west-3")));
         assertTrue(elsewhere.contains("region: read \"eu-west-3\", expected \"eu-west-1\""));
-        assertTrue(wrong(machine.told("{")).contains("it is no JSON"));
+        assertTrue(wrong(machine.withSettings("{")).contains("it is no JSON"));
         machine.tagged("/not/there");
         assertTrue(wrong(machine).contains("there is no parameter /not/there in eu-west-1"));
     }
@@ -424,7 +424,7 @@ class NodeBootIT {
     }
 
     @Test
-    void aTlsSecretThatWontDoIsToldBeforeAnythingIsReplaced() throws Exception {
+    void aTlsSecretThatWontDoIsReportedBeforeAnythingIsReplaced() throws Exception {
         Machine machine = machine();
         ObjectNode settings = machine.settings(8200, sealKey);
         secret("payments/expired", tlsSecret(TestTls.ended(directory.resolve("old"), NAME)));
@@ -438,10 +438,10 @@ class NodeBootIT {
                 "certificate has expired", "payments/no-json", "\"private_key\" isn't PEM", "payments/mixed",
                 "certificate and private key don't go together", "payments/half", "\"ca\" isn't PEM of a certificate");
         for (var one : expected.entrySet()) {
-            refusedTls(machine.told(settings.put("tlsSecret", one.getKey())), one.getValue());
+            refusedTls(machine.withSettings(settings.put("tlsSecret", one.getKey())), one.getValue());
         }
         settings.put("tlsSecret", "payments/tls").put("serverName", "elsewhere.internal");
-        refusedTls(machine.told(settings), "certificate is not valid for 'elsewhere.internal'");
+        refusedTls(machine.withSettings(settings), "certificate is not valid for 'elsewhere.internal'");
     }
 
     private static void refusedTls(Machine machine, String expected) throws Exception {
@@ -467,7 +467,7 @@ class NodeBootIT {
                 .put("region", "eu-west-1")
                 .put("key", "alias/vault-dr-payments-seal");
         settings.putObject("join").put("tagKey", "vault-dr").put("tagValue", "payments-home");
-        Run run = machine.told(settings).boot();
+        Run run = machine.withSettings(settings).boot();
         assertEquals(0, run.status(), run.output());
         assertTrue(run.line("unknown-fields").path("message").asText().contains("later"));
         assertFalse(run.output().contains("02MV4UU43BK5"));
@@ -493,7 +493,7 @@ class NodeBootIT {
                 .putObject("plugin")
                 .put("path", plugin.toString())
                 .put("sha256", "0".repeat(64));
-        Run run = machine.told(settings).boot();
+        Run run = machine.withSettings(settings).boot();
         assertEquals(0, run.status(), run.output());
 
         machine.serve();
@@ -520,7 +520,7 @@ class NodeBootIT {
         ObjectNode settings = machine.settings(port, sealKey).put("pluginDirectory", plugins.toString());
         // A server wants somebody to join.
         ((ArrayNode) settings.at("/join/addresses")).add("https://127.0.0.7:" + port);
-        Run run = machine.told(settings).boot();
+        Run run = machine.withSettings(settings).boot();
         assertEquals(0, run.status(), run.output());
         machine.serve();
         VaultClient node = client(URI.create("https://127.0.0.6:" + port));
@@ -536,9 +536,9 @@ class NodeBootIT {
     }
 
     @Test
-    void aUnitThatDoesntStartIsTold() throws Exception {
+    void aUnitThatDoesntStartIsReported() throws Exception {
         Machine machine = machine();
-        machine.told(machine.settings(8200, sealKey));
+        machine.withSettings(machine.settings(8200, sealKey));
         Files.writeString(machine.directory().resolve("broken"), "");
         Run run = machine.boot();
         assertEquals(15, run.status(), run.output());

@@ -153,14 +153,14 @@ class NodeWatchIT {
     void itWaitsForBootAndTakesWhatBootWritesLater() throws Exception {
         Path log = directory.resolve("log");
         try (Machine machine = running("i-0d", false)) {
-            Path told = machine.etc().resolve("node.json");
-            String settings = Files.readString(told);
-            Files.delete(told);
+            Path nodeFile = machine.etc().resolve("node.json");
+            String settings = Files.readString(nodeFile);
+            Files.delete(nodeFile);
             try (ServerProcess watch = machine.watch(log, slots("1"))) {
                 awaitSaid(log, "unknown-node", 1);
-                Files.writeString(told, "{}");
+                Files.writeString(nodeFile, "{}");
                 awaitSaid(log, "wrong-settings", 1);
-                Files.writeString(told, settings);
+                Files.writeString(nodeFile, settings);
                 awaitSaid(log, "watching", 1);
                 assertTrue(watch.alive());
                 assertTrue(machine.active());

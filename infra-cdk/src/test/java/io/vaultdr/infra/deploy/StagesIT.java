@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.vaultdr.infra.Synthesised;
 import io.vaultdr.infra.Synthesised.Assembled;
 import io.vaultdr.testing.Eventually;
@@ -26,14 +27,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * All stacks, deployed by CDK's own command line to an engine that isn't ours: each stage of the ladder, the way down,
- * and the end. Each stack's first creation breaks at its last resource, and so does a later change of each; the next
- * deployment goes through.
+ * All stacks, deployed by CDK's own command line to an engine that isn't ours: each stage, the way down, and the end.
+ * Each stack's first creation breaks at its last resource, and so does a later change of each; the next deployment goes
+ * through.
  *
  * <p>
  * What this doesn't show stands in docs/adr/0031.
  */
-class LadderIT {
+class StagesIT {
     private static final String ACCOUNT = "111122223333";
     private static final List<String> UP = List.of("backup", "proven", "observe", "approval", "automatic");
     private static final List<String> REGIONS = List.of("eu-west-1", "eu-central-1", "eu-north-1");
@@ -166,7 +167,7 @@ class LadderIT {
     private static String zone(Engine engine) {
         String answer = engine.send("POST", "route53", "us-east-1", "/2013-04-01/hostedzone", """
                 <CreateHostedZoneRequest xmlns="https://route53.amazonaws.com/doc/2013-04-01/">
-                <Name>example.com</Name><CallerReference>ladder</CallerReference></CreateHostedZoneRequest>""").body();
+                <Name>example.com</Name><CallerReference>stages</CallerReference></CreateHostedZoneRequest>""").body();
         return Engine.elements(answer, "Id").getFirst().getTextContent().replace("/hostedzone/", "");
     }
 
