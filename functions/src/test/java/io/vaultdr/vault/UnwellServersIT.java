@@ -172,7 +172,8 @@ class UnwellServersIT {
             fill(cluster, 30);
             Secret root = Secret.of(cluster.rootToken());
             try (Relay relay = Relay.to(cluster.leader().address());
-                    InputStream in = client(relay.address()).snapshot(root, Duration.ofSeconds(1), Duration.ofSeconds(1))) {
+                    InputStream in = client(relay.address()).snapshot(root, Duration.ofSeconds(1),
+                            Duration.ofSeconds(1))) {
                 in.readNBytes(1 << 20);
                 relay.stall();
                 long start = System.nanoTime();
@@ -184,7 +185,8 @@ class UnwellServersIT {
             }
             // The reader stalls: the server is freed all the same.
             try (Relay relay = Relay.to(cluster.leader().address());
-                    InputStream in = client(relay.address()).snapshot(root, Duration.ofSeconds(1), Duration.ofSeconds(1))) {
+                    InputStream in = client(relay.address()).snapshot(root, Duration.ofSeconds(1),
+                            Duration.ofSeconds(1))) {
                 in.readNBytes(1 << 20);
                 Eventually.await("the connection is closed", Duration.ofSeconds(4), () -> relay.connections() == 0);
                 assertThrows(IOException.class, in::read);

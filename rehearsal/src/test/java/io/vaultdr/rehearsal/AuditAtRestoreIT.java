@@ -174,7 +174,8 @@ class AuditAtRestoreIT {
 
         private void promote() throws IOException {
             Path archive = directory.resolve("taken.snap");
-            try (InputStream in = client(home).snapshot(Secret.of(fleet.rootToken()), Duration.ofSeconds(10), Duration.ofSeconds(10))) {
+            try (InputStream in = client(home).snapshot(Secret.of(fleet.rootToken()), Duration.ofSeconds(10),
+                    Duration.ofSeconds(10))) {
                 Files.copy(in, archive);
             }
             Archive.Sound sound;
