@@ -58,13 +58,12 @@ public record Approvals(Ledger ledger, Executions executions, Clock clock) {
     }
 
     private Answer answer(Epoch epoch, Function<Incident, Approval> choice) {
-        Incident incident;
-        try {
-            incident = ledger.update(epoch,
-                    seen -> seen.approval() instanceof Approval.Waiting ? seen.withApproval(choice.apply(seen)) : seen);
-        } catch (Ledger.StaleEpochException e) {
+        Optional<Incident> open = ledger.updateIfOpen(epoch,
+                seen -> seen.approval() instanceof Approval.Waiting ? seen.withApproval(choice.apply(seen)) : seen);
+        if (open.isEmpty()) {
             return new Answer.NotWaiting("incident " + epoch + " is not open");
         }
+        Incident incident = open.get();
         Approval stored = incident.approval();
         // The same answer again: the first one may have died before it continued the execution.
         if (stored.getClass() != choice.apply(incident).getClass()) {

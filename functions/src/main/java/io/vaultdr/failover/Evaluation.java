@@ -169,9 +169,7 @@ public record Evaluation(VaultSettings vault, Ledger ledger, EvidenceLog log, Ex
 
     private void start(Incident incident) {
         String arn = executions.start(incident.epoch());
-        try {
-            ledger.update(incident.epoch(), seen -> seen.withExecution(arn));
-        } catch (Ledger.StaleEpochException e) {
+        if (ledger.updateIfOpen(incident.epoch(), seen -> seen.withExecution(arn)).isEmpty()) {
             LOG.info("Incident {} was closed before its execution was stored", incident.id());
         }
     }

@@ -34,8 +34,17 @@ public interface Ledger {
      */
     Incident update(Epoch epoch, UnaryOperator<Incident> change);
 
+    /** The same, but empty if the incident is closed or isn't the newest any more. */
+    default Optional<Incident> updateIfOpen(Epoch epoch, UnaryOperator<Incident> change) {
+        try {
+            return Optional.of(update(epoch, change));
+        } catch (StaleEpochException e) {
+            return Optional.empty();
+        }
+    }
+
     /**
-     * The same without reading the incident first, if it is still {@code seen}.
+     * Updates without reading the incident first, if it is still {@code seen}.
      *
      * @throws StaleEpochException as {@link #update(Epoch, UnaryOperator)}
      */

@@ -245,7 +245,8 @@ public record Control(VaultSettings vault, Ledger ledger, Supplier<Situation> si
     private String start(Incident incident) {
         try {
             String arn = executions.start(incident.epoch());
-            ledger.update(incident.epoch(), seen -> seen.withExecution(arn));
+            // A quick execution may have closed the incident already.
+            ledger.updateIfOpen(incident.epoch(), seen -> seen.withExecution(arn));
             return "Failover " + incident.id() + " began.";
         } catch (Failure e) {
             return "Failover " + incident.id() + " is open, and will start within a minute (" + e.getMessage() + ").";

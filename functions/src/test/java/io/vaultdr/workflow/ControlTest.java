@@ -14,6 +14,7 @@ import io.vaultdr.failover.Incident.Approval;
 import io.vaultdr.failover.Situation;
 import io.vaultdr.failover.VaultState.Phase;
 import io.vaultdr.model.Loss;
+import io.vaultdr.model.Outcome;
 import io.vaultdr.model.Secret;
 import io.vaultdr.model.Side;
 import io.vaultdr.model.StepName;
@@ -123,6 +124,17 @@ class ControlTest {
         assertEquals(List.of(EPOCH), fixture.started);
         assertTrue(incident.findings().getFirst().contains("region is going"));
         assertEquals("Leases end.", incident.findings().getLast());
+    }
+
+    @Test
+    void aFailoverIsAnsweredEvenIfItsExecutionClosesTheIncidentAtOnce() {
+        fixture.afterStart = () -> fixture.ledger.update(EPOCH, seen -> seen.closed(Outcome.REJECTED, NOW));
+
+        Answer answer = answer(failover());
+
+        assertEquals(Result.DONE, answer.result());
+        assertEquals(Optional.of("payments-1"), answer.incident());
+        assertEquals(Outcome.REJECTED, fixture.incident().outcome());
     }
 
     @Test

@@ -60,10 +60,12 @@ final class Fixture {
     final Group home = new Group();
     final List<String> resumed = new ArrayList<>();
     final List<Epoch> started = new ArrayList<>();
+    Runnable afterStart = () -> {};
     final Executions executions = new Executions() {
         @Override
         public String start(Epoch epoch) {
             started.add(epoch);
+            afterStart.run();
             return "arn:" + epoch;
         }
 
