@@ -187,7 +187,7 @@ record ClusterRestore(String name, Tools tools, Path scratch, PrintWriter out) {
     private void checkCanary(Manifest snapshot, URI node) {
         try (Login.Session session = tools.login()
                 .to(tools.cluster().login(), tools.clients().at(tools.cluster(), node), Login.Intent.VERIFY,
-                        version(snapshot, Login.Intent.VERIFY))) {
+                        snapshot.login(Login.Intent.VERIFY))) {
             Canary.check(session.node(), session.token(), snapshot.nonce(),
                     "Don't let clients use the node; check which snapshot was restored");
             out.println("The canary that was written just before the snapshot is there.");
@@ -206,14 +206,10 @@ record ClusterRestore(String name, Tools tools, Path scratch, PrintWriter out) {
         }
         AtomicLong shown = new AtomicLong();
         new Voters(tools.cluster(), new LeaderFinder(tools.clients()), tools.login())
-                .await(version(snapshot, Login.Intent.GROW), deadline, now -> {
+                .await(snapshot.login(Login.Intent.GROW), deadline, now -> {
                     if (shown.getAndSet(now) != now) {
                         out.println("  " + now + " of " + voters + " nodes vote");
                     }
                 });
-    }
-
-    private static Optional<String> version(Manifest snapshot, Login.Intent intent) {
-        return Optional.ofNullable(snapshot.needs().login().get(intent.toString()));
     }
 }

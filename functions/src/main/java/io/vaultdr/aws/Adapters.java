@@ -1,6 +1,7 @@
 package io.vaultdr.aws;
 
 import io.vaultdr.cluster.RetirePeer;
+import io.vaultdr.failover.DeployedStage;
 import io.vaultdr.failover.EvidenceLog;
 import io.vaultdr.failover.Executions;
 import io.vaultdr.failover.Ledger;
@@ -31,9 +32,11 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import software.amazon.awssdk.arns.Arn;
+import software.amazon.awssdk.services.ssm.model.ParameterNotFoundException;
 
 /**
  * A vault's ledger, snapshot buckets, servers and other resources, as a function in one region reaches them. Each call
@@ -105,6 +108,18 @@ public record Adapters(String region, VaultSettings vault, AwsClients aws, HttpV
     public Executions executions() {
         return new StepFunctionsExecutions(aws.stepFunctions(dr().region()), failover().stateMachineArn(),
                 vault.vault());
+    }
+
+    /** The stage that was last deployed in the region {@code at}; empty if its parameter doesn't exist. */
+    public Optional<DeployedStage> deployedStage(String at) {
+        String name = failover().stageParameter();
+        return AwsCalls
+                .find("read parameter " + name, ParameterNotFoundException.class,
+                        () -> aws.ssm(at).getParameter(request -> request.name(name)).parameter())
+                .flatMap(found -> Arrays.stream(VaultSettings.Stage.values())
+                        .filter(stage -> stage.name().equalsIgnoreCase(found.value()))
+                        .findFirst()
+                        .map(stage -> new DeployedStage(stage, found.lastModifiedDate())));
     }
 
     /** Pages people through the SNS topic of this region. */

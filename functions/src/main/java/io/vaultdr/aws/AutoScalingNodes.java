@@ -10,11 +10,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 import software.amazon.awssdk.services.autoscaling.model.Activity;
-import software.amazon.awssdk.services.autoscaling.model.AutoScalingException;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
 
 /**
@@ -139,16 +139,8 @@ public record AutoScalingNodes(AutoScalingClient autoScaling, String group) impl
     }
 
     /** The hook may have ended in the meantime. */
-    private static void whileHeld(String tried, Runnable call) {
-        AwsCalls.write(tried, () -> {
-            try {
-                call.run();
-            } catch (AutoScalingException e) {
-                if (!e.awsErrorDetails().errorMessage().startsWith("No active Lifecycle Action found")) {
-                    throw e;
-                }
-            }
-            return true;
-        });
+    private static void whileHeld(String tried, Supplier<?> call) {
+        AwsCalls.writeUnless(tried,
+                e -> e.awsErrorDetails().errorMessage().startsWith("No active Lifecycle Action found"), call);
     }
 }

@@ -1,7 +1,9 @@
 package io.vaultdr.aws;
 
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkException;
 
 /** Calls AWS, and turns the SDK's exceptions into {@link Failure}s. */
@@ -14,17 +16,8 @@ final class AwsCalls {
     }
 
     /** The same for something that may not exist. It is empty if the SDK throws {@code absent}. */
-    static <T> Optional<T> find(String tried, Class<? extends SdkException> absent, Supplier<T> call) {
-        return read(tried, () -> {
-            try {
-                return Optional.of(call.get());
-            } catch (SdkException e) {
-                if (absent.isInstance(e)) {
-                    return Optional.empty();
-                }
-                throw e;
-            }
-        });
+    static <T> Optional<T> find(String tried, Class<? extends AwsServiceException> absent, Supplier<T> call) {
+        return read(tried, () -> unless(absent::isInstance, call));
     }
 
     /** A call that changes something. Without an answer its outcome is unknown. */
@@ -35,6 +28,22 @@ final class AwsCalls {
     /** The same, where {@code next} says what to do after a failure. */
     static <T> T write(String tried, String next, Supplier<T> call) {
         return call(tried, call, true, next);
+    }
+
+    /** A change with a condition. It is empty if the service's answer is the {@code expected} refusal. */
+    static <T> Optional<T> writeUnless(String tried, Predicate<AwsServiceException> expected, Supplier<T> call) {
+        return write(tried, () -> unless(expected, call));
+    }
+
+    private static <T> Optional<T> unless(Predicate<AwsServiceException> expected, Supplier<T> call) {
+        try {
+            return Optional.of(call.get());
+        } catch (AwsServiceException e) {
+            if (expected.test(e)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     private static <T> T call(String tried, Supplier<T> call, boolean changes, String next) {

@@ -15,6 +15,7 @@ import io.vaultdr.model.Secret;
 import io.vaultdr.model.VaultId;
 import io.vaultdr.runtime.Parallel;
 
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.ConditionCheck;
@@ -174,17 +175,13 @@ public final class DynamoDbLedger implements Ledger {
     }
 
     private boolean append(Map<String, AttributeValue> item) {
-        return AwsCalls.write("append to the history of vault " + vault, () -> {
-            try {
-                table.client()
+        return AwsCalls.writeUnless("append to the history of vault " + vault,
+                ConditionalCheckFailedException.class::isInstance,
+                () -> table.client()
                         .putItem(request -> request.tableName(table.name())
                                 .item(item)
-                                .conditionExpression("attribute_not_exists(pk)"));
-                return true;
-            } catch (ConditionalCheckFailedException taken) {
-                return false;
-            }
-        });
+                                .conditionExpression("attribute_not_exists(pk)")))
+                .isPresent();
     }
 
     /** The open incident {@code epoch}, which must be the vault's newest. */
@@ -231,21 +228,17 @@ public final class DynamoDbLedger implements Ledger {
 
     /** Whether everything was written; false when another function has written first. */
     private boolean transact(String tried, TransactWriteItem... writes) {
-        return AwsCalls.write(tried, () -> {
-            try {
-                table.client().transactWriteItems(request -> request.transactItems(writes));
-                return true;
-            } catch (TransactionCanceledException e) {
-                boolean lost = e.cancellationReasons()
-                        .stream()
-                        .anyMatch(reason -> "ConditionalCheckFailed".equals(reason.code())
-                                || "TransactionConflict".equals(reason.code()));
-                if (lost) {
-                    return false;
-                }
-                throw e;
-            }
-        });
+        return AwsCalls
+                .writeUnless(tried, DynamoDbLedger::lostRace,
+                        () -> table.client().transactWriteItems(request -> request.transactItems(writes)))
+                .isPresent();
+    }
+
+    private static boolean lostRace(AwsServiceException e) {
+        return e instanceof TransactionCanceledException cancelled && cancelled.cancellationReasons()
+                .stream()
+                .anyMatch(reason -> "ConditionalCheckFailed".equals(reason.code())
+                        || "TransactionConflict".equals(reason.code()));
     }
 
     private static <T> T contended(String tried, Supplier<Optional<T>> attempt) {

@@ -3,6 +3,7 @@ package io.vaultdr.aws;
 import io.vaultdr.model.Failure;
 import io.vaultdr.recovery.Artifacts;
 import io.vaultdr.runtime.ProofSettings;
+import io.vaultdr.snapshot.Archive;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,7 +15,6 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -93,12 +93,8 @@ public final class S3Artifacts implements Artifacts {
 
     /** Returns the SHA-256 of what it copied. */
     private static String copy(InputStream in, OutputStream out) throws IOException {
-        try {
-            MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-            new DigestInputStream(in, sha256).transferTo(out);
-            return HexFormat.of().formatHex(sha256.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
-        }
+        MessageDigest sha256 = Archive.sha256();
+        new DigestInputStream(in, sha256).transferTo(out);
+        return HexFormat.of().formatHex(sha256.digest());
     }
 }

@@ -1,6 +1,5 @@
 package io.vaultdr.aws;
 
-import io.vaultdr.drill.CommitTimes;
 import io.vaultdr.runtime.VaultSettings;
 import io.vaultdr.snapshot.Manifest;
 
@@ -11,8 +10,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** When manifests were written into a bucket, as S3 says. */
-public record S3CommitTimes(S3Client s3, VaultSettings.Bucket bucket) implements CommitTimes {
-    @Override
+public record S3CommitTimes(S3Client s3, VaultSettings.Bucket bucket) {
     public Optional<Instant> committedAt(String id) {
         String key = Manifest.key(id);
         return AwsCalls.find("look for " + bucket.uri(key), NoSuchKeyException.class,

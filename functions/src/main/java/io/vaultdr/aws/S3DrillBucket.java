@@ -4,7 +4,6 @@ import io.vaultdr.drill.DrillBucket;
 import io.vaultdr.model.Failure;
 import io.vaultdr.runtime.VaultSettings;
 
-import software.amazon.awssdk.core.exception.SdkServiceException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
@@ -24,21 +23,13 @@ public record S3DrillBucket(S3Client s3, VaultSettings.Bucket bucket) implements
 
     @Override
     public byte[] writeOnce(String key, byte[] bytes, String contentType) {
-        boolean written = AwsCalls.write("write " + place(key), () -> {
-            try {
-                s3.putObject(r -> r.bucket(bucket.name())
+        boolean written = AwsCalls.writeUnless("write " + place(key), e -> e.statusCode() == PRECONDITION_FAILED,
+                () -> s3.putObject(r -> r.bucket(bucket.name())
                         .key(key)
                         .ifNoneMatch("*")
                         .contentType(contentType)
-                        .checksumAlgorithm(ChecksumAlgorithm.CRC32), RequestBody.fromBytes(bytes));
-                return true;
-            } catch (SdkServiceException e) {
-                if (e.statusCode() == PRECONDITION_FAILED) {
-                    return false;
-                }
-                throw e;
-            }
-        });
+                        .checksumAlgorithm(ChecksumAlgorithm.CRC32), RequestBody.fromBytes(bytes)))
+                .isPresent();
         return written
                 ? bytes
                 : read(key).orElseThrow(() -> new Failure.Retryable("write " + place(key),

@@ -5,7 +5,6 @@ import io.vaultdr.runtime.Json;
 import io.vaultdr.runtime.VaultSettings;
 
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
-import software.amazon.awssdk.core.exception.SdkServiceException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
@@ -60,17 +59,9 @@ record S3Json(S3Client s3, VaultSettings.Bucket bucket) {
      * another writer was faster.
      */
     Optional<String> replace(String key, Optional<String> tag, Object value) {
-        return AwsCalls.write("write " + name(key), () -> {
-            try {
-                return Optional
-                        .of(put(key, value, put -> tag.isPresent() ? put.ifMatch(tag.get()) : put.ifNoneMatch("*")));
-            } catch (SdkServiceException e) {
-                if (e.statusCode() == PRECONDITION_FAILED || e.statusCode() == CONFLICT) {
-                    return Optional.empty();
-                }
-                throw e;
-            }
-        });
+        return AwsCalls.writeUnless("write " + name(key),
+                e -> e.statusCode() == PRECONDITION_FAILED || e.statusCode() == CONFLICT,
+                () -> put(key, value, put -> tag.isPresent() ? put.ifMatch(tag.get()) : put.ifNoneMatch("*")));
     }
 
     private String put(String key, Object value, UnaryOperator<PutObjectRequest.Builder> more) {

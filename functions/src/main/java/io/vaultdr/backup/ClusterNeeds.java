@@ -94,11 +94,7 @@ final class ClusterNeeds {
 
     /** A missing node if the namespace has no seal of its own: the server refuses the call then. */
     private JsonNode seal(String path) {
-        try {
-            return node.read(token, path);
-        } catch (Failure.Terminal e) {
-            return MissingNode.getInstance();
-        }
+        return Failure.emptyOn(Failure.Terminal.class, () -> node.read(token, path)).orElse(MissingNode.getInstance());
     }
 
     private void looked(String what, Runnable look) {

@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -185,16 +185,13 @@ public record Freshness(String region, List<? extends SnapshotStore> stores, Lis
 
     /** The number of snapshots whose manifests differ between buckets. */
     private static int differing(List<BucketState> seen) {
-        Map<String, String> hashes = new LinkedHashMap<>();
-        Set<String> differing = new HashSet<>();
-        seen.stream().flatMap(one -> one.manifests().stream()).flatMap(List::stream).forEach(manifest -> {
-            String before = hashes.putIfAbsent(manifest.id(), manifest.sha256());
-            if (before != null && !before.equals(manifest.sha256())) {
-                differing.add(manifest.id());
-            }
-        });
-        differing.forEach(id -> LOG.warn("Snapshot {} differs between its buckets", id));
-        return differing.size();
+        Map<String, Set<String>> hashes = seen.stream()
+                .flatMap(one -> one.manifests().stream())
+                .flatMap(List::stream)
+                .collect(Collectors.groupingBy(Manifest::id, Collectors.mapping(Manifest::sha256, Collectors.toSet())));
+        hashes.values().removeIf(all -> all.size() == 1);
+        hashes.keySet().forEach(id -> LOG.warn("Snapshot {} differs between its buckets", id));
+        return hashes.size();
     }
 
     /** The number of proofs that should have been copied to another bucket by now. */

@@ -21,13 +21,11 @@ import io.vaultdr.setup.LoginSecrets;
 import io.vaultdr.setup.SecretIds;
 import io.vaultdr.setup.VaultSetup;
 import io.vaultdr.vault.LeaderFinder;
-import io.vaultdr.vault.LeaderFinder.Answer;
 import io.vaultdr.vault.LeaderFinder.Finding;
 import io.vaultdr.vault.Login;
 import io.vaultdr.vault.Login.Intent;
 import io.vaultdr.vault.VaultClient;
 import io.vaultdr.vault.VaultClient.Initialized;
-import io.vaultdr.vault.VaultClient.NodeStatus;
 import io.vaultdr.vault.VaultClients;
 
 import org.slf4j.Logger;
@@ -150,8 +148,8 @@ public record InitializeCluster(VaultSettings settings, VaultSetup setup, Ports 
             Next next = state.next(homeSilent ? Nodes.SILENT : nodes(found), clock.instant());
             if (dryRun) {
                 ports.pager().receivers();
-                if (next == Next.COMPARE && found instanceof Finding.Active(VaultClient node, _)) {
-                    drift = Optional.of(compare(node));
+                if (next == Next.COMPARE) {
+                    drift = found.active().map(this::compare);
                 }
             } else {
                 act(next, found);
@@ -178,11 +176,7 @@ public record InitializeCluster(VaultSettings settings, VaultSetup setup, Ports 
                     setUp(await(Nodes.ACTIVE));
                 }
                 case SET_UP -> setUp(Optional.of(found));
-                case COMPARE -> {
-                    if (found instanceof Finding.Active(VaultClient node, _)) {
-                        drift = Optional.of(compare(node));
-                    }
-                }
+                case COMPARE -> drift = found.active().map(this::compare);
                 case UNSEEN -> LOG.info("No node is active, so nothing was compared: {}", found);
                 case NOT_THERE_YET -> problems.add("no node is active or blank yet (" + found + ")");
                 case PERHAPS_UNDER_WAY -> problems.add("another run may be storing the keys now");
@@ -224,14 +218,7 @@ public record InitializeCluster(VaultSettings settings, VaultSetup setup, Ports 
         }
 
         private VaultClient blank(Finding found) {
-            if (found instanceof Finding.NoneActive(List<Answer> answers)) {
-                for (Answer answer : answers) {
-                    if (answer.status().equals(Optional.of(NodeStatus.NOT_INITIALISED))) {
-                        return ports.clients().at(cluster, answer.node());
-                    }
-                }
-            }
-            throw new IllegalStateException("no blank node in " + found);
+            return ports.clients().at(cluster, found.blankNodes().getFirst());
         }
 
         /** Wipes all sides except DR at the same time, so that no wiped node joins one that still has the data. */

@@ -306,7 +306,7 @@ public final class RetirePeer {
                         // If this run is killed before that, the next one promotes them.
                         leader.early().forEach(this::promote);
                     }
-                    deadline.within(AUTOPILOT).poll(POLL, () -> voting(leader.early(), true));
+                    deadline.within(AUTOPILOT).await(POLL, () -> voting(leader.early(), true));
                 } else {
                     removed = true;
                     remove(decision);
@@ -322,7 +322,7 @@ public final class RetirePeer {
             VaultClient active = ports.finder().require(cluster, FINDING);
             List<String> aside = active.autopilotState(session.at(active).token()).nonVoters();
             early.stream().filter(it -> !aside.contains(it)).forEach(it -> changeVote("demote", it));
-            if (deadline.within(AUTOPILOT).poll(POLL, () -> voting(early, false)).isEmpty()) {
+            if (!deadline.within(AUTOPILOT).await(POLL, () -> voting(early, false))) {
                 early.forEach(this::promote);
                 throw new Failure.Retryable("keep " + early + " from leading before the older nodes are gone",
                         "it still votes after " + AUTOPILOT.toSeconds() + " s",
@@ -341,13 +341,13 @@ public final class RetirePeer {
                     .write(session.token(), "sys/storage/raft/" + change, Map.of("server_id", node)));
         }
 
-        /** Present if all of {@code nodes} vote, or none of them does. */
-        private Optional<Boolean> voting(List<String> nodes, boolean vote) {
+        /** Whether all of {@code nodes} vote, or none of them does. */
+        private boolean voting(List<String> nodes, boolean vote) {
             VaultClient active = ports.finder().require(cluster, FINDING);
-            return Optional.of(active.raftConfiguration(session.at(active).token())
+            return active.raftConfiguration(session.at(active).token())
                     .stream()
                     .filter(it -> nodes.contains(it.nodeId()))
-                    .allMatch(it -> it.voter() == vote)).filter(it -> it);
+                    .allMatch(it -> it.voter() == vote);
         }
 
         private void standDown(Decision decision) {

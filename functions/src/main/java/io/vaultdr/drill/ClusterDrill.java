@@ -75,8 +75,6 @@ public record ClusterDrill(ClusterDrillSettings settings, Ports ports, Path scra
 
     /** Ends a phase when an incident opens. */
     private static final class Stopped extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
         Stopped(Phase phase) {
             super("An incident opened while the drill's cluster was running: " + phase + ".");
         }
@@ -110,11 +108,8 @@ public record ClusterDrill(ClusterDrillSettings settings, Ports ports, Path scra
 
     /** A node's status; empty while it doesn't answer, which is expected while it starts. */
     private Optional<NodeStatus> status(URI node) {
-        try {
-            return Optional.of(ports.clients().at(settings.cluster(), node).health().meaning());
-        } catch (Failure.Retryable e) {
-            return Optional.empty();
-        }
+        VaultClient client = ports.clients().at(settings.cluster(), node);
+        return Failure.emptyOn(Failure.Retryable.class, () -> client.health().meaning());
     }
 
     /** Restores the drill's snapshot into the first node. */
@@ -168,7 +163,7 @@ public record ClusterDrill(ClusterDrillSettings settings, Ports ports, Path scra
                         "its cluster id is " + id + ", expected " + snapshot.clusterId(), "Find out what was restored");
             }
             try (Login.Session session = ports.login()
-                    .to(settings.cluster().login(), leader, Intent.VERIFY, login(snapshot, Intent.VERIFY))) {
+                    .to(settings.cluster().login(), leader, Intent.VERIFY, snapshot.login(Intent.VERIFY))) {
                 Secret token = session.token();
                 Canary.check(leader, token, snapshot.nonce(), "Look what was restored, and from where");
                 leader.writeKv(token, Canary.MOUNT, "verify", Map.of("drill", run.name()));
@@ -184,7 +179,7 @@ public record ClusterDrill(ClusterDrillSettings settings, Ports ports, Path scra
             Instant began = began(deadline);
             ports.group().want(settings.cluster().voters());
             new Voters(at(node(state)), new LeaderFinder(ports.clients()), ports.login())
-                    .await(login(snapshot, Intent.GROW), deadline, _ -> watch());
+                    .await(snapshot.login(Intent.GROW), deadline, _ -> watch());
             return state.withStage("boot: grow to " + settings.cluster().voters() + " voters", began,
                     since(began, deadline));
         });
@@ -198,9 +193,7 @@ public record ClusterDrill(ClusterDrillSettings settings, Ports ports, Path scra
     DrillState tearDown(DrillState state, Deadline deadline) {
         Instant began = began(deadline);
         ports.group().want(0);
-        Optional<Boolean> empty = deadline.within(EMPTY)
-                .poll(poll, () -> ports.group().instances() == 0 ? Optional.of(true) : Optional.empty());
-        if (empty.isEmpty()) {
+        if (!deadline.within(EMPTY).await(poll, () -> ports.group().instances() == 0)) {
             throw new Failure.Retryable("terminate the drill's cluster",
                     ports.group().instances() + " instances are left of "
                             + settings.cluster().autoScalingGroup().orElse("its group"),
@@ -247,7 +240,7 @@ public record ClusterDrill(ClusterDrillSettings settings, Ports ports, Path scra
     }
 
     private Manifest snapshot(DrillState state) {
-        String id = required(state.snapshot(), "snapshot");
+        String id = DrillState.required(state.snapshot(), "snapshot");
         return ports.catalog()
                 .newest(NEWEST)
                 .stream()
@@ -271,17 +264,9 @@ public record ClusterDrill(ClusterDrillSettings settings, Ports ports, Path scra
         var finder = new LeaderFinder(ports.clients());
         VaultSettings.Cluster cluster = at(node(state));
         return deadline.within(LEADER)
-                .poll(poll,
-                        () -> watching(() -> finder.find(cluster, LOOK) instanceof LeaderFinder.Finding.Active active
-                                ? Optional.of(active.node())
-                                : Optional.empty()))
+                .poll(poll, () -> watching(() -> finder.find(cluster, LOOK).active()))
                 .orElseThrow(() -> new Failure.Retryable("verify the drill's cluster", "no node of it is active",
                         "Look at the server's log on " + node(state)));
-    }
-
-    /** The version of a login's secret that the restored cluster knows. */
-    private static Optional<String> login(Manifest snapshot, Intent intent) {
-        return Optional.ofNullable(snapshot.needs().login().get(intent.toString()));
     }
 
     /** The drill's cluster, with {@code node} as its only address. */
@@ -292,12 +277,7 @@ public record ClusterDrill(ClusterDrillSettings settings, Ports ports, Path scra
     }
 
     private static URI node(DrillState state) {
-        return required(state.node(), "node");
-    }
-
-    private static <T> T required(Optional<T> value, String field) {
-        return value.orElseThrow(() -> new Failure.Terminal("continue the drill", "the drill's state has no " + field,
-                "Run its phases in their order"));
+        return DrillState.required(state.node(), "node");
     }
 
     private static Instant began(Deadline deadline) {

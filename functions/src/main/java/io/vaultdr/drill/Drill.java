@@ -17,6 +17,7 @@ import io.vaultdr.runtime.Json;
 import io.vaultdr.runtime.VaultMetrics;
 import io.vaultdr.runtime.VaultMetrics.Measure;
 import io.vaultdr.runtime.VaultSettings;
+import io.vaultdr.snapshot.Archive;
 import io.vaultdr.snapshot.Manifest;
 import io.vaultdr.snapshot.Proof;
 import io.vaultdr.snapshot.Proofs;
@@ -26,13 +27,11 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -63,8 +62,6 @@ public record Drill(VaultSettings vault, DrillSettings settings, Ports ports, Va
     private static final int FORMAT = 1;
     private static final String STEPPED_DOWN = "The vault was deployed with a lower stage, which has no drills. "
             + "Delete the Drill stack.";
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
-            .withZone(ZoneOffset.UTC);
 
     /**
      * What a drill uses.
@@ -72,10 +69,12 @@ public record Drill(VaultSettings vault, DrillSettings settings, Ports ports, Va
      * @param ledger empty on stages without one
      * @param dryRuns empty on stages without a failover
      * @param store the snapshots that are proven
+     * @param committedAt when the manifest of a snapshot was written there, to the second; empty if there is none yet
      * @param proofs the proofs beside them
      */
     public record Ports(Optional<Ledger> ledger, Optional<DryRuns> dryRuns, TakeSnapshots takeSnapshots,
-            SnapshotStore store, CommitTimes commitTimes, Proofs proofs, DrillBucket reports, Signer signer) {}
+            SnapshotStore store, Function<String, Optional<Instant>> committedAt, Proofs proofs, DrillBucket reports,
+            Signer signer) {}
 
     /**
      * Identifies a drill.
@@ -86,7 +85,7 @@ public record Drill(VaultSettings vault, DrillSettings settings, Ports ports, Va
     public record Run(String execution, Instant startedAt) {
         /** The time when it began and the name of its execution. */
         public String name() {
-            return TIME.format(startedAt) + "-" + execution.substring(execution.lastIndexOf(':') + 1);
+            return Manifest.TIME.format(startedAt) + "-" + execution.substring(execution.lastIndexOf(':') + 1);
         }
 
         /** The key of its report. The signature and the page are beside it. */
@@ -148,14 +147,14 @@ public record Drill(VaultSettings vault, DrillSettings settings, Ports ports, Va
             return state.ended(Outcome.STOPPED_BY_INCIDENT,
                     "An incident opened during the drill: " + other.get() + ".");
         }
-        String id = required(state.snapshot(), "snapshot");
+        String id = DrillState.required(state.snapshot(), "snapshot");
         if (state.arrivedAt().isEmpty()) {
-            return ports.commitTimes()
-                    .committedAt(id)
+            return ports.committedAt()
+                    .apply(id)
                     .map(at -> provable(id)
                             ? look(state.arrived(at), run)
                             : state.arrived(at).ended(Outcome.REFUSED, STEPPED_DOWN))
-                    .orElseGet(() -> waited(state, required(state.invokedAt(), "invokedAt"), ARRIVAL,
+                    .orElseGet(() -> waited(state, DrillState.required(state.invokedAt(), "invokedAt"), ARRIVAL,
                             Manifest.key(id) + " to be committed in " + ports.store().region(),
                             "TakeSnapshot's log says why"));
         }
@@ -224,7 +223,7 @@ public record Drill(VaultSettings vault, DrillSettings settings, Ports ports, Va
     private void sign(String key, byte[] stored) {
         if (ports.reports().read(key + ".sig").isEmpty()) {
             ports.reports()
-                    .writeOnce(key + ".sig", ports.signer().sign(ReportCheck.sha256(stored)),
+                    .writeOnce(key + ".sig", ports.signer().sign(Archive.sha256().digest(stored)),
                             "application/octet-stream");
         }
     }
@@ -291,10 +290,5 @@ public record Drill(VaultSettings vault, DrillSettings settings, Ports ports, Va
         ports.signer().publicKey();
         return Map.of("serving", serving.toString(), "provenBefore",
                 provenBefore().map(ProvenBefore::id).orElse("none"), "signingKey", ports.signer().key());
-    }
-
-    private static <T> T required(Optional<T> value, String field) {
-        return value.orElseThrow(() -> new Failure.Terminal("check the drill", "its state has no " + field,
-                "Run the phase BEGIN first"));
     }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 
 import io.vaultdr.drill.DrillReport.StageTime;
+import io.vaultdr.model.Failure;
 
 import java.net.URI;
 import java.time.Duration;
@@ -64,6 +65,12 @@ public record DrillState(Optional<String> requestedBy, Optional<String> snapshot
         return new DrillState(Optional.of(by), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(),
                 Optional.empty(), Optional.empty(), Optional.empty(), false, false, Optional.empty(), List.of(),
                 Optional.empty());
+    }
+
+    /** A value that an earlier phase has put into {@code field}. */
+    static <T> T required(Optional<T> value, String field) {
+        return value.orElseThrow(() -> new Failure.Terminal("continue the drill", "its state has no " + field,
+                "Run its phases in their order, BEGIN first"));
     }
 
     DrillState invoked(String id, Instant at, Optional<ProvenBefore> before) {

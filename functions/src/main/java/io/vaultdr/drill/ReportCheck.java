@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 
 import io.vaultdr.runtime.Json;
+import io.vaultdr.snapshot.Archive;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.SignatureException;
@@ -117,16 +117,8 @@ public final class ReportCheck {
                 .stream()
                 .filter(field -> !field.getKey().equals(SECTIONS))
                 .forEach(field -> hashes.put(field.getKey(),
-                        HexFormat.of().formatHex(sha256(compact(field.getValue())))));
+                        HexFormat.of().formatHex(Archive.sha256().digest(compact(field.getValue())))));
         return hashes;
-    }
-
-    static byte[] sha256(byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every runtime has SHA-256", e);
-        }
     }
 
     private static byte[] compact(JsonNode value) {

@@ -39,16 +39,13 @@ public record Assessment(Instant at, long slot, Side side, String diagnosis, Map
 
     /** The same after a dry run at {@code time}. */
     public Assessment withWarmedAt(Instant time) {
-        return with(pages, Optional.of(time), version);
+        return new Assessment(at, slot, side, diagnosis, evidence, gates, verdict, wouldHave, missing, predictedLoss,
+                lastServed, lastIndex, pages, Optional.of(time), version);
     }
 
     /** The same with other pages, to replace the version {@code stored}. */
     Assessment withPages(Map<String, SentPage> next, long stored) {
-        return with(next, warmedAt, stored);
-    }
-
-    private Assessment with(Map<String, SentPage> sent, Optional<Instant> warmed, long stored) {
         return new Assessment(at, slot, side, diagnosis, evidence, gates, verdict, wouldHave, missing, predictedLoss,
-                lastServed, lastIndex, sent, warmed, stored);
+                lastServed, lastIndex, next, warmedAt, stored);
     }
 }

@@ -85,7 +85,7 @@ public record Evaluation(VaultSettings vault, Ledger ledger, EvidenceLog log, Ex
         if (remember(inDr.join(), situation.state())) {
             situation = situations.now(before);
         }
-        Judgement judgement = judge(situation);
+        Judgement judgement = Judgement.of(situation, vault);
         Optional<Instant> warmed = warm(situation, judgement, before);
         for (int again = 0; again < LOOKS_AGAIN && judgement.diagnosis().fading(); again++) {
             Instant end = slots.end(slots.at(clock.instant()));
@@ -94,7 +94,7 @@ public record Evaluation(VaultSettings vault, Ledger ledger, EvidenceLog log, Ex
             }
             sleepUntil.accept(end);
             situation = situations.now(before);
-            judgement = judge(situation);
+            judgement = Judgement.of(situation, vault);
         }
         boolean opened = false;
         Optional<Failure> failed = Optional.empty();
@@ -125,10 +125,6 @@ public record Evaluation(VaultSettings vault, Ledger ledger, EvidenceLog log, Ex
         boolean newer = read.filter(it -> !known.withDeployed(it).equals(known)).isPresent();
         read.filter(_ -> newer).ifPresent(it -> ledger.change(seen -> seen.withDeployed(it)));
         return newer;
-    }
-
-    private Judgement judge(Situation situation) {
-        return Judgement.of(situation, vault.stage(), vault.failover().orElseThrow());
     }
 
     /** Carries out the verdict. Returns whether an incident was opened, by this evaluation or another one. */
@@ -198,7 +194,7 @@ public record Evaluation(VaultSettings vault, Ledger ledger, EvidenceLog log, Ex
             return;
         }
         Approvals approvals = new Approvals(ledger, executions, clock);
-        Judgement judgement = judge(situation);
+        Judgement judgement = Judgement.of(situation, vault);
         Stage stage = situation.state().stage(vault.stage());
         if (stage.compareTo(Stage.APPROVAL) < 0) {
             LOG.info("The vault was deployed with the lower stage {}: incident {} is rejected", stage, incident.id());

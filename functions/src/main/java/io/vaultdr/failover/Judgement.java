@@ -27,6 +27,11 @@ public record Judgement(Diagnosis diagnosis, List<Gate> gates, Verdict verdict, 
                 Verdict.of(diagnosis.rule(), ifAutomatic));
     }
 
+    /** The same with the stage and the limits of {@code vault}. */
+    public static Judgement of(Situation situation, VaultSettings vault) {
+        return of(situation, vault.stage(), vault.failover().orElseThrow());
+    }
+
     public List<String> gateNames() {
         return gates.stream().map(Gate::name).toList();
     }

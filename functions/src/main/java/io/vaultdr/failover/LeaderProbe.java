@@ -32,10 +32,6 @@ public record LeaderProbe(VaultSettings vault, LeaderFinder finder) implements P
 
     /** Only needed to estimate the loss, so a leader that doesn't answer this still counts as reached. */
     private static OptionalLong committedIndex(VaultClient node) {
-        try {
-            return node.leader().committedIndex();
-        } catch (Failure e) {
-            return OptionalLong.empty();
-        }
+        return Failure.emptyOn(Failure.class, () -> node.leader().committedIndex()).orElse(OptionalLong.empty());
     }
 }

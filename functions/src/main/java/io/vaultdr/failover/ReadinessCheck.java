@@ -15,8 +15,6 @@ import io.vaultdr.snapshot.Proofs;
 import io.vaultdr.snapshot.RestoreEffects;
 import io.vaultdr.vault.LeaderFinder;
 import io.vaultdr.vault.LeaderFinder.Finding;
-import io.vaultdr.vault.VaultClient;
-import io.vaultdr.vault.VaultClient.NodeStatus;
 import io.vaultdr.vault.VaultClient.SealStatus;
 import io.vaultdr.vault.VaultClients;
 
@@ -90,22 +88,11 @@ public record ReadinessCheck(String vantage, VaultSettings vault, VaultClients c
     private List<SealStatus> blankNodes(VaultSettings.Cluster dr, List<String> missing) {
         Finding found = new LeaderFinder(clients).find(dr, NODES_ANSWER);
         unready(vault.failover().orElseThrow().strategy(), found).ifPresent(missing::add);
-        return found instanceof Finding.NoneActive none
-                ? none.answers()
-                        .stream()
-                        .filter(answer -> answer.status().equals(Optional.of(NodeStatus.NOT_INITIALISED)))
-                        .flatMap(answer -> sealStatus(clients.at(dr, answer.node())).stream())
-                        .toList()
-                : List.of();
-    }
-
-    /** Empty if the node has just stopped answering. */
-    private static Optional<SealStatus> sealStatus(VaultClient node) {
-        try {
-            return Optional.of(node.sealStatus());
-        } catch (Failure.Retryable e) {
-            return Optional.empty();
-        }
+        // A node may have just stopped answering.
+        return found.blankNodes()
+                .stream()
+                .flatMap(node -> Failure.emptyOn(Failure.Retryable.class, clients.at(dr, node)::sealStatus).stream())
+                .toList();
     }
 
     /** The configuration of each node: what was read on its machine, and what it says itself. */
@@ -129,10 +116,7 @@ public record ReadinessCheck(String vantage, VaultSettings vault, VaultClients c
             case Finding.Active(var node, _) ->
                 Optional.of("DR node " + node.address() + " is active, but it must be blank.");
             case Finding.NoneActive none -> {
-                boolean blank = none.answers()
-                        .stream()
-                        .flatMap(answer -> answer.status().stream())
-                        .anyMatch(NodeStatus.NOT_INITIALISED::equals);
+                boolean blank = !none.blankNodes().isEmpty();
                 yield switch (strategy) {
                     case WARM_STANDBY ->
                         blank ? Optional.empty() : Optional.of("No DR node is blank (answers 501): " + none + ".");

@@ -41,23 +41,13 @@ public sealed interface Verdict {
         return reasons.isEmpty() ? new FailOver() : new Ask(reasons);
     }
 
-    /** Its name, as a metric's dimension: {@code HOLD}, {@code PAGE}, {@code ASK}, … */
-    default String name() {
-        return switch (this) {
-            case Hold _ -> "HOLD";
-            case Page _ -> "PAGE";
-            case Ask _ -> "ASK";
-            case FailOver _ -> "FAIL_OVER";
-        };
-    }
-
     /** Name and reasons in a line, such as {@code HOLD: PAUSED}. */
     default String line() {
         return switch (this) {
-            case Hold(String rule) -> name() + ": " + rule;
-            case Page(String rule) -> name() + ": " + rule;
-            case Ask(List<String> reasons) -> name() + ": " + String.join(", ", reasons);
-            case FailOver _ -> name();
+            case Hold(String rule) -> "HOLD: " + rule;
+            case Page(String rule) -> "PAGE: " + rule;
+            case Ask(List<String> reasons) -> "ASK: " + String.join(", ", reasons);
+            case FailOver _ -> "FAIL_OVER";
         };
     }
 }

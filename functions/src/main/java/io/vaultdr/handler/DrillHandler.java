@@ -41,7 +41,7 @@ public final class DrillHandler extends FunctionHandler {
                         failover.map(_ -> new StepFunctionsDryRuns(adapters.aws().stepFunctions(adapters.dr().region()),
                                 adapters.executions())),
                         new LambdaTakeSnapshots(adapters.aws(), settings), adapters.snapshots(bucket),
-                        new S3CommitTimes(adapters.aws().s3(bucket), bucket),
+                        new S3CommitTimes(adapters.aws().s3(bucket), bucket)::committedAt,
                         new S3Proofs(adapters.aws(), bucket, adapters.clock()),
                         new S3DrillBucket(adapters.aws().s3(settings.bucket()), settings.bucket()),
                         new KmsSigner(adapters.aws().kms(adapters.region()), settings.signingKey())),

@@ -1,7 +1,6 @@
 package io.vaultdr.handler;
 
 import io.vaultdr.aws.Adapters;
-import io.vaultdr.aws.SsmParameters;
 import io.vaultdr.failover.Assessment;
 import io.vaultdr.failover.Evaluation;
 import io.vaultdr.runtime.Event;
@@ -21,9 +20,8 @@ public final class EvaluateFailoverHandler extends FunctionHandler {
     static LambdaFunction<?> function(Adapters adapters) {
         return new LambdaFunction<>(Event.Nothing.class, (_, call) -> {
             Evaluation evaluation = new Evaluation(adapters.vault(), adapters.ledger(), adapters.evidence(),
-                    adapters.executions(), adapters.pager(), region -> SsmParameters
-                            .deployedStage(adapters.aws().ssm(region), adapters.failover().stageParameter()),
-                    adapters.clock(), Sleep.on(adapters.clock()));
+                    adapters.executions(), adapters.pager(), adapters::deployedStage, adapters.clock(),
+                    Sleep.on(adapters.clock()));
             Assessment made = evaluation.evaluate(call.deadline(Duration.ofSeconds(2)));
             EvaluationReport.publish(adapters.vault().vault(), made);
             return made.diagnosis() + ", " + made.verdict();

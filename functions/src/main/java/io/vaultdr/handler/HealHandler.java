@@ -3,6 +3,8 @@ package io.vaultdr.handler;
 import io.vaultdr.aws.Adapters;
 import io.vaultdr.healing.Heal;
 import io.vaultdr.runtime.Event;
+import io.vaultdr.runtime.VaultSettings;
+import io.vaultdr.vault.CachedSession;
 import io.vaultdr.vault.Login.Intent;
 
 import java.util.Map;
@@ -14,10 +16,10 @@ import java.util.Map;
 public final class HealHandler extends FunctionHandler {
     public HealHandler() {
         Adapters adapters = Adapters.ofEnvironment();
-        Heal heal = new Heal(adapters.vault(), adapters.side(),
-                new Heal.Ports(adapters.vaultClients(), adapters.login(),
-                        side -> adapters.capacityOf(side).orElseThrow(), adapters.marks(), adapters.peers(),
-                        adapters.pager()),
+        VaultSettings.Cluster cluster = adapters.vault().cluster(adapters.side());
+        CachedSession session = new CachedSession(node -> adapters.login().to(cluster, node, Intent.RETIRE));
+        Heal heal = new Heal(adapters.vault(), adapters.side(), new Heal.Ports(adapters.vaultClients(), session,
+                side -> adapters.capacityOf(side).orElseThrow(), adapters.marks(), adapters.peers(), adapters.pager()),
                 adapters.metrics(), adapters.clock());
         super(new LambdaFunction<>(Event.Nothing.class, (_, call) -> Map.of("done", heal.run(call.deadline())),
                 _ -> new DiagnosticChecks(adapters).servers(adapters.side(), Intent.RETIRE).pages())

@@ -23,8 +23,8 @@ public final class RestoreSecretHandler extends FunctionHandler {
     static LambdaFunction<?> function(RestoreHost host) {
         return new LambdaFunction<>(SecretRecovery.Request.class,
                 (request, call) -> recovery(host).recover(request, call.context().getAwsRequestId(), call.deadline()),
-                _ -> host.checks(Intent.RECOVER))
-                .dryRun(host.adapters().metrics(), call -> Map.of("outcome", recovery(host).dryRun(call.deadline())));
+                _ -> host.checks(Intent.RECOVER)).dryRun(host.adapters().metrics(),
+                        call -> Map.of("outcome", recovery(host).isolated().dryRun(call.deadline())));
     }
 
     private static SecretRecovery recovery(RestoreHost host) {

@@ -21,7 +21,6 @@ import io.vaultdr.vault.CachedSession;
 import io.vaultdr.vault.LeaderFinder;
 import io.vaultdr.vault.LeaderFinder.Finding;
 import io.vaultdr.vault.Login;
-import io.vaultdr.vault.Login.Intent;
 import io.vaultdr.vault.VaultClient;
 import io.vaultdr.vault.VaultClients;
 
@@ -48,8 +47,10 @@ import java.util.stream.Collectors;
  * <p>
  * It runs every minute in all three regions. While all is well it looks once. While a side is absent it stays for the
  * whole minute, and probes that side in every slot. Only the region of the leader changes anything.
+ *
+ * @param side the side whose region this is
  */
-public final class Heal {
+public record Heal(VaultSettings vault, Side side, Ports ports, VaultMetrics metrics, Clock clock) {
     private static final Logger LOG = LoggerFactory.getLogger(Heal.class);
     private static final Duration FINDING = Duration.ofSeconds(5);
     private static final int SLOTS_PER_RUN = 6;
@@ -57,26 +58,9 @@ public final class Heal {
     /** More than the steps of one healing. */
     private static final int STEPS_PER_SLOT = 12;
 
-    private final VaultSettings vault;
-    private final Side side;
-    private final Ports ports;
-    private final VaultMetrics metrics;
-    private final Clock clock;
-    private final CachedSession sessions;
-
-    /** What it uses. */
-    public record Ports(VaultClients clients, Login login, Function<Side, Capacity> groups, Marks marks,
+    /** What it uses. The session is kept between runs, because there is one every minute. */
+    public record Ports(VaultClients clients, CachedSession session, Function<Side, Capacity> groups, Marks marks,
             RetirePeer peers, Pager pager) {}
-
-    /** For the region of {@code side}. */
-    public Heal(VaultSettings vault, Side side, Ports ports, VaultMetrics metrics, Clock clock) {
-        this.vault = vault;
-        this.side = side;
-        this.ports = ports;
-        this.metrics = metrics;
-        this.clock = clock;
-        this.sessions = new CachedSession(node -> ports.login().to(vault.cluster(side), node, Intent.RETIRE));
-    }
 
     /**
      * Runs for up to a minute.
@@ -113,7 +97,8 @@ public final class Heal {
     /** Reads all that a healing needs in each region, and changes nothing. */
     public Map<Side, String> dryRun() {
         ports.pager().receivers();
-        Peers peers = Peers.read(sessions.at(new LeaderFinder(ports.clients()).await(vault.home(), FINDING)), vault);
+        Peers peers = Peers.read(ports.session().at(new LeaderFinder(ports.clients()).await(vault.home(), FINDING)),
+                vault);
         return vault.sides()
                 .stream()
                 .collect(Collectors.toMap(it -> it, it -> peers.live(it) + " healthy voters of "
@@ -129,7 +114,7 @@ public final class Heal {
             LOG.warn("No node leads: {}", found);
             return false;
         }
-        ClusterRecords records = new ClusterRecords(sessions.at(leader));
+        ClusterRecords records = new ClusterRecords(ports.session().at(leader));
         Peers peers = Peers.read(records.session(), vault);
         metrics.publish(List.of(Measure.count("CriticalRegions", peers.critical().size())));
         List<Side> others = peers.absent().stream().filter(it -> it != side).toList();

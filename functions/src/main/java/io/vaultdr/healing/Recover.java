@@ -159,13 +159,12 @@ public record Recover(VaultSettings vault, LeaderFinder finder, Function<Side, L
                     Optional.of(new Mark.Recovery(request.by(), lost, survivor.nextPort())), false)));
             marks.synchronise();
         }
-        return deadline.poll(Duration.ofSeconds(1), () -> leads()
-                ? Optional.of(new Answer(Result.DONE,
-                        "The cluster serves again. It grows to all its voters, and you get a page when it has them."))
-                : Optional.<Answer>empty())
-                .orElseThrow(() -> new Failure.OutcomeUnknown("recover " + vault.vault(),
-                        survivor.id() + " doesn't lead yet",
-                        "Look at journalctl -u vault-dr-watch on it. You can run the command again"));
+        if (!deadline.await(Duration.ofSeconds(1), this::leads)) {
+            throw new Failure.OutcomeUnknown("recover " + vault.vault(), survivor.id() + " doesn't lead yet",
+                    "Look at journalctl -u vault-dr-watch on it. You can run the command again");
+        }
+        return new Answer(Result.DONE,
+                "The cluster serves again. It grows to all its voters, and you get a page when it has them.");
     }
 
     /** Reads what a recovery needs in the region of {@code side}; fails if no node there could be the survivor. */

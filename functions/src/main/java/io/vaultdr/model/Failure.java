@@ -2,6 +2,9 @@ package io.vaultdr.model;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Optional;
+import java.util.function.Supplier;
+
 /**
  * Something that was tried and failed. The kind says what the caller may do. The message says what was tried, what was
  * seen and what to do next. It never holds a secret or a server's answer.
@@ -14,6 +17,18 @@ public abstract sealed class Failure extends RuntimeException {
         super(tried + ": " + seen + ". " + next, cause);
         this.seen = tried + ": " + seen;
         this.next = next;
+    }
+
+    /** The answer of {@code call}; empty if it throws a failure of the {@code expected} kind. */
+    public static <T> Optional<T> emptyOn(Class<? extends Failure> expected, Supplier<T> call) {
+        try {
+            return Optional.of(call.get());
+        } catch (Failure e) {
+            if (expected.isInstance(e)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     /** What was tried and what was seen. */

@@ -8,7 +8,6 @@ import io.vaultdr.vault.LeaderFinder.Finding;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 
 /**
  * Starts the first DR node, if none runs before a failover. It may be killed and run again.
@@ -29,7 +28,7 @@ public record PilotLight(VaultSettings.Cluster cluster, Capacity capacity, Leade
      * @throws Failure.Retryable when none answers in time
      */
     public void start(Journal journal, Deadline deadline) {
-        if (answers().isPresent()) {
+        if (answers()) {
             return;
         }
         if (!journal.remembered().containsKey(ASKED)) {
@@ -39,7 +38,7 @@ public record PilotLight(VaultSettings.Cluster cluster, Capacity capacity, Leade
         if (capacity.size().desired() < 1) {
             capacity.want(1);
         }
-        if (deadline.within(BOOTING).poll(POLL, this::answers).isEmpty()) {
+        if (!deadline.within(BOOTING).await(POLL, this::answers)) {
             throw new Failure.Retryable("start the DR side's first node",
                     "none of " + cluster.nodes() + " answers, although the group was asked for one instance",
                     "Look at the group's activities: AWS may have no capacity for its "
@@ -65,8 +64,7 @@ public record PilotLight(VaultSettings.Cluster cluster, Capacity capacity, Leade
         return size.desired();
     }
 
-    private Optional<Finding> answers() {
-        return Optional.of(leaders.find(cluster, LOOK))
-                .filter(it -> !(it instanceof Finding.NoneActive none && none.silent()));
+    private boolean answers() {
+        return !(leaders.find(cluster, LOOK) instanceof Finding.NoneActive none && none.silent());
     }
 }

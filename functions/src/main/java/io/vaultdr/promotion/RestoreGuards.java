@@ -6,11 +6,10 @@ import io.vaultdr.snapshot.Manifest;
 import io.vaultdr.snapshot.NodeConfiguration;
 import io.vaultdr.vault.LeaderFinder.Answer;
 import io.vaultdr.vault.LeaderFinder.Finding;
-import io.vaultdr.vault.VaultClient.NodeStatus;
 
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Checks before a person restores a snapshot into a cluster. A restore into a cluster that serves replaces its data,
@@ -43,24 +42,20 @@ public final class RestoreGuards {
                     + "the one that you want to restore into.");
         }
         List<Answer> answers = ((Finding.NoneActive) nodes).answers();
-        List<Answer> blank = answers.stream().filter(RestoreGuards::blank).toList();
+        List<URI> blank = nodes.blankNodes();
         List<String> refusals = new ArrayList<>();
         if (blank.isEmpty()) {
             refusals.add("No node is blank (501): " + nodes + ". Start one server without data.");
         }
         if (blank.size() > 1) {
-            refusals.add(blank.size() + " nodes are blank ("
-                    + String.join(", ", blank.stream().map(a -> a.node().toString()).toList())
-                    + "), but only one may be. Stop the servers of the others. They join after the restore.");
+            refusals.add(
+                    blank.size() + " nodes are blank (" + String.join(", ", blank.stream().map(URI::toString).toList())
+                            + "), but only one may be. Stop the servers of the others. They join after the restore.");
         }
         answers.stream()
-                .filter(answer -> answer.status().isPresent() && !blank(answer))
+                .filter(answer -> answer.status().isPresent() && !answer.blank())
                 .map(answer -> "Node " + answer + ": stop its server, and wipe it before it joins again.")
                 .forEach(refusals::add);
         return refusals;
-    }
-
-    private static boolean blank(Answer answer) {
-        return answer.status().equals(Optional.of(NodeStatus.NOT_INITIALISED));
     }
 }

@@ -214,7 +214,7 @@ public record SnapshotPromotion(VaultSettings.Cluster cluster, Documents documen
         }
         List<Run> runs = commands.run(cluster, documents.withoutAudit(), DOCUMENT);
         if (runs.stream().anyMatch(run -> run.result() == Result.SUCCEEDED)
-                && deadline.within(UNSEAL).poll(POLL, () -> unaudited(client, root)).isPresent()) {
+                && deadline.within(UNSEAL).await(POLL, () -> unaudited(client, root))) {
             journal.remember(WITHOUT_AUDIT, AuditDevices.names(declared));
             journal.addFinding("The snapshot is restored without the audit blocks of the DR node's "
                     + "configuration, because they may differ from home's. After its restart the node uses its "
@@ -235,13 +235,9 @@ public record SnapshotPromotion(VaultSettings.Cluster cluster, Documents documen
         }
     }
 
-    private static Optional<Boolean> unaudited(VaultClient client, Secret root) {
-        try {
-            return client.auditDevices(root).isEmpty() ? Optional.of(true) : Optional.empty();
-        } catch (Failure e) {
-            // The server is restarting.
-            return Optional.empty();
-        }
+    /** False while the server is restarting. */
+    private static boolean unaudited(VaultClient client, Secret root) {
+        return Failure.emptyOn(Failure.class, () -> client.auditDevices(root)).filter(Map::isEmpty).isPresent();
     }
 
     private void await(Runnable permission, URI node, Deadline deadline) {
@@ -339,11 +335,7 @@ public record SnapshotPromotion(VaultSettings.Cluster cluster, Documents documen
 
     /** A node's answer; empty while it doesn't answer, as during a restart. */
     private static <T> Optional<T> answered(Supplier<T> call) {
-        try {
-            return Optional.of(call.get());
-        } catch (Failure.Retryable e) {
-            return Optional.empty();
-        }
+        return Failure.emptyOn(Failure.Retryable.class, call);
     }
 
     private static String said(List<Run> runs) {

@@ -32,7 +32,7 @@ public record Voters(VaultSettings.Cluster cluster, LeaderFinder leaders, Login 
         try (Login.Session session = login.to(cluster.login(), leader, Login.Intent.GROW, version)) {
             long[] newest = {0};
             return deadline.poll(POLL, () -> {
-                long now = count(session, newest[0]);
+                long now = count(session).orElse(newest[0]);
                 seen.accept(now);
                 newest[0] = now;
                 return now >= cluster.voters() ? Optional.of(now) : Optional.empty();
@@ -43,15 +43,12 @@ public record Voters(VaultSettings.Cluster cluster, LeaderFinder leaders, Login 
         }
     }
 
-    private long count(Login.Session session, long before) {
-        // While nodes join, the leader may be busy or change.
-        if (!(leaders.find(cluster, LOOK) instanceof LeaderFinder.Finding.Active active)) {
-            return before;
-        }
-        try {
-            return active.node().raftConfiguration(session.token()).stream().filter(RaftServer::voter).count();
-        } catch (Failure.Retryable e) {
-            return before;
-        }
+    /** Empty if the leader is busy or changes, which happens while nodes join. */
+    private Optional<Long> count(Login.Session session) {
+        return leaders.find(cluster, LOOK)
+                .active()
+                .flatMap(
+                        node -> Failure.emptyOn(Failure.Retryable.class, () -> node.raftConfiguration(session.token())))
+                .map(servers -> servers.stream().filter(RaftServer::voter).count());
     }
 }

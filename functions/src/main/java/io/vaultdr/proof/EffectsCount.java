@@ -99,11 +99,8 @@ final class EffectsCount {
 
     /** Empty for a server without namespaces, such as Vault without a licence. */
     private List<String> namespaces(String parent) {
-        try {
-            return node.list(token, parent + "sys/namespaces");
-        } catch (Failure.Terminal e) {
-            return List.of();
-        }
+        return Failure.emptyOn(Failure.Terminal.class, () -> node.list(token, parent + "sys/namespaces"))
+                .orElse(List.of());
     }
 
     private void add(Effect effect, String path, OptionalLong number, Optional<Instant> half) {
@@ -132,13 +129,9 @@ final class EffectsCount {
 
     /** Empty if the lease never ends, or ended since it was listed. */
     private Optional<Instant> end(String namespace, String id) {
-        try {
-            return Optional
-                    .of(node.write(token, namespace + "sys/leases/lookup", Map.of("lease_id", id)).path("expire_time"))
-                    .filter(JsonNode::isTextual)
-                    .map(time -> OffsetDateTime.parse(time.asText()).toInstant().truncatedTo(ChronoUnit.SECONDS));
-        } catch (Failure.Terminal e) {
-            return Optional.empty();
-        }
+        String path = namespace + "sys/leases/lookup";
+        return Failure.emptyOn(Failure.Terminal.class, () -> node.write(token, path, Map.of("lease_id", id)))
+                .map(lease -> lease.path("expire_time").textValue())
+                .map(time -> OffsetDateTime.parse(time).toInstant().truncatedTo(ChronoUnit.SECONDS));
     }
 }

@@ -130,8 +130,7 @@ public record Prover(VaultId vault, ProofSettings settings, IsolatedRestore isol
 
     private Login.Session session(VaultClient node, Manifest snapshot) {
         try {
-            return login.to(settings.login(), node, Login.Intent.PROVE,
-                    Optional.ofNullable(snapshot.needs().login().get(Login.Intent.PROVE.toString())));
+            return login.to(settings.login(), node, Login.Intent.PROVE, snapshot.login(Login.Intent.PROVE));
         } catch (Failure.Terminal e) {
             throw refused(e);
         }
@@ -179,7 +178,7 @@ public record Prover(VaultId vault, ProofSettings settings, IsolatedRestore isol
 
     /** A proof is valid without this too: applications don't need an administrator. */
     private static WayIn wayIn(VaultClient node, Secret token, Manifest snapshot) {
-        boolean breakGlass = Optional.ofNullable(snapshot.needs().login().get(Login.Intent.BREAK_GLASS.toString()))
+        boolean breakGlass = snapshot.login(Login.Intent.BREAK_GLASS)
                 .filter(accessor -> knows(node, token, accessor))
                 .isPresent();
         if (breakGlass

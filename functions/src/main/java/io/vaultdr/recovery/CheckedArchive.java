@@ -177,9 +177,6 @@ final class CheckedArchive extends InputStream {
                     throw new IOException("the archive's reader gave up", e);
                 }
                 position = 0;
-                if (block.length == 0) {
-                    return -1;
-                }
             }
             int count = Math.min(length, block.length - position);
             System.arraycopy(block, position, buffer, offset, count);

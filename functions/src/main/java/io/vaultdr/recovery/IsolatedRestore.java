@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -446,35 +447,19 @@ public record IsolatedRestore(ProofSettings settings, Ports ports, Limits limits
 
     private Health await(IsolatedServer server, Deadline deadline, Duration patience, String what,
             Predicate<Health> expected) {
-        Deadline limit = deadline.within(patience);
-        while (true) {
-            Optional<Health> health = health(server.client());
-            if (health.filter(expected).isPresent()) {
-                return health.get();
-            }
-            if (!server.alive() || limit.left().compareTo(POLL) < 0) {
-                throw ended(server, deadline, "it should %s and %s".formatted(what,
-                        health.map(it -> "answers " + it.status()).orElse("doesn't answer")));
-            }
-            rest();
-        }
+        AtomicReference<Optional<Health>> last = new AtomicReference<>(Optional.empty());
+        deadline.within(patience).await(POLL, () -> {
+            last.set(health(server.client()));
+            return last.get().filter(expected).isPresent() || !server.alive();
+        });
+        String seen = last.get().map(it -> "answers " + it.status()).orElse("doesn't answer");
+        return last.get()
+                .filter(expected)
+                .orElseThrow(() -> ended(server, deadline, "it should " + what + " and " + seen));
     }
 
     private static Optional<Health> health(VaultClient client) {
-        try {
-            return Optional.of(client.health());
-        } catch (Failure e) {
-            return Optional.empty();
-        }
-    }
-
-    private static void rest() {
-        try {
-            Thread.sleep(POLL);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new Failure.Retryable("restore in isolation", "interrupted", "Again", e);
-        }
+        return Failure.emptyOn(Failure.class, client::health);
     }
 
     /** Calls the server. If it fails because of the server, throws the reason. */

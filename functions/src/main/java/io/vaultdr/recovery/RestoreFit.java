@@ -1,5 +1,6 @@
 package io.vaultdr.recovery;
 
+import io.vaultdr.snapshot.AuditDevices;
 import io.vaultdr.snapshot.Manifest.Plugin;
 import io.vaultdr.snapshot.Manifest.RestoreNeeds;
 import io.vaultdr.snapshot.NodeConfiguration;
@@ -86,12 +87,7 @@ public final class RestoreFit {
             if (needs.edition().equals("openbao") && node.audit().isEmpty() && !needs.audit().isEmpty()) {
                 mismatches.add(new Mismatch(Rule.NO_AUDIT_DEVICE,
                         "The node's configuration declares no audit device. If home's configuration does, nothing"
-                                + " would be audited after the restore: write "
-                                + needs.audit()
-                                        .entrySet()
-                                        .stream()
-                                        .map(it -> name(it.getKey(), it.getValue()))
-                                        .collect(Collectors.joining(" and "))
+                                + " would be audited after the restore: write " + AuditDevices.names(needs.audit())
                                 + " into it, as there. Devices that home made by API come with the snapshot."));
             }
         }
@@ -118,16 +114,12 @@ public final class RestoreFit {
                 .toList();
     }
 
-    private static String name(String path, AuditDevice device) {
-        return "audit \"" + device.type() + "\" \"" + path.replaceAll("/$", "") + "\"";
-    }
-
     private static String differing(String path, AuditDevice device, AuditDevice declared) {
         Map<String, String> wanted = lines(device);
         Map<String, String> said = lines(declared);
         TreeSet<String> names = new TreeSet<>(wanted.keySet());
         names.addAll(said.keySet());
-        return "The node's configuration says in " + name(path, declared) + " "
+        return "The node's configuration says in " + AuditDevices.names(Map.of(path, declared)) + " "
                 + names.stream()
                         .filter(name -> !Objects.equals(wanted.get(name), said.get(name)))
                         .map(name -> line(name, said) + " where the snapshot has " + line(name, wanted))

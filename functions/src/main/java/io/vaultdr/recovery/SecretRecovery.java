@@ -110,11 +110,6 @@ public record SecretRecovery(ProofSettings settings, SnapshotStore store, Isolat
                 found.get().path("versions").size(), Optional.empty(), Optional.empty());
     }
 
-    /** A dry run: does everything except the restore. */
-    public String dryRun(Deadline deadline) {
-        return isolated.dryRun(deadline);
-    }
-
     private void allowed(String path) {
         boolean named = settings.recover()
                 .stream()
@@ -131,7 +126,7 @@ public record SecretRecovery(ProofSettings settings, SnapshotStore store, Isolat
 
     private Optional<ObjectNode> read(VaultClient node, Manifest snapshot, Request request) {
         try (Login.Session session = login.to(settings.login(), node, Login.Intent.RECOVER,
-                Optional.ofNullable(snapshot.needs().login().get(Login.Intent.RECOVER.toString())))) {
+                snapshot.login(Login.Intent.RECOVER))) {
             Secret token = session.token();
             JsonNode mount = node.read(token, "sys/internal/ui/mounts/" + request.path());
             String name = mount.path("path").asText();

@@ -143,7 +143,7 @@ public record RotateLogins(Set<Intent> intents, VaultSettings.Cluster cluster, S
             List<String> versions = stores.getFirst()
                     .newest(NEWEST)
                     .stream()
-                    .flatMap(it -> named(it, Intent.ROTATE).stream())
+                    .flatMap(it -> it.login(Intent.ROTATE).stream())
                     .distinct()
                     .limit(TRIES)
                     .toList();
@@ -156,10 +156,6 @@ public record RotateLogins(Set<Intent> intents, VaultSettings.Cluster cluster, S
             }
             throw e;
         }
-    }
-
-    private static Optional<String> named(Manifest manifest, Intent intent) {
-        return Optional.ofNullable(manifest.needs().login().get(intent.toString()));
     }
 
     /** One run. */
@@ -276,7 +272,7 @@ public record RotateLogins(Set<Intent> intents, VaultSettings.Cluster cluster, S
                 Set<String> elsewhere = new HashSet<>();
                 there.forEach(it -> Optional.ofNullable(it.get(intent)).ifPresent(elsewhere::add));
                 Set<String> named = new HashSet<>();
-                manifests.forEach(it -> named(it, intent).ifPresent(named::add));
+                manifests.forEach(it -> it.login(intent).ifPresent(named::add));
                 List<String> outdated = rotation.outdated(elsewhere, named, now);
                 if (!dryRun) {
                     String path = VaultSetup.role(intent).path() + "/secret-id-accessor/destroy";

@@ -7,6 +7,7 @@ import io.vaultdr.model.Epoch;
 import io.vaultdr.model.VaultId;
 import io.vaultdr.model.Side;
 import io.vaultdr.runtime.VaultSettings.Stage;
+import io.vaultdr.vault.Login;
 import io.vaultdr.vault.VaultClient.AuditDevice;
 import io.vaultdr.vault.VaultClient.SealStatus;
 
@@ -47,7 +48,8 @@ public record Manifest(String id, VaultId vault, Side side, Instant takenAt, Opt
     /** The result for a snapshot that isn't {@link #provable}. */
     public static final String STEPPED_DOWN = "STEPPED_DOWN";
 
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
+    /** A time in an id or a key. Such names sort by time. */
+    public static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
     private static final Pattern MINOR = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})");
@@ -63,6 +65,11 @@ public record Manifest(String id, VaultId vault, Side side, Instant takenAt, Opt
     /** Whether the vault's stage had proofs when it was taken. */
     public boolean provable() {
         return stage.filter(Stage.BACKUP::equals).isEmpty();
+    }
+
+    /** The version of a login's secret that a server knows after it has restored this snapshot. */
+    public Optional<String> login(Login.Intent intent) {
+        return Optional.ofNullable(needs.login().get(intent.toString()));
     }
 
     public String archiveKey() {

@@ -15,11 +15,7 @@ public interface Proofs {
 
     /** The same; a proof that can't be read counts as none. */
     default Optional<Proof> readable(String id) {
-        try {
-            return of(id);
-        } catch (Failure e) {
-            return Optional.empty();
-        }
+        return Failure.emptyOn(Failure.class, () -> of(id)).orElse(Optional.empty());
     }
 
     /** Writes a proof; an earlier one of the same snapshot stays as an older version. */

@@ -147,8 +147,8 @@ record HttpVaultClient(URI address, HttpClient http, StreamedResponses longAnswe
                 .collect(Collectors.toUnmodifiableSet());
         Map<String, String> versions = servers.stream()
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, it -> it.getValue().path("version").asText()));
-        return new Autopilot(data.path("healthy").asBoolean(), data.path("failure_tolerance").asInt(),
-                strings(data.path("voters")), strings(data.path("non_voters")), healthy, versions);
+        return new Autopilot(data.path("healthy").asBoolean(), strings(data.path("voters")),
+                strings(data.path("non_voters")), healthy, versions);
     }
 
     @Override

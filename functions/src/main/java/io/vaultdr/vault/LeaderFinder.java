@@ -35,6 +35,18 @@ public record LeaderFinder(VaultClients clients) {
 
     /** The result of asking all nodes. */
     public sealed interface Finding {
+        /** The active node, if there is one. */
+        default Optional<VaultClient> active() {
+            return this instanceof Active(VaultClient node, _) ? Optional.of(node) : Optional.empty();
+        }
+
+        /** The nodes that aren't initialised; none if a node is active. */
+        default List<URI> blankNodes() {
+            return this instanceof NoneActive(List<Answer> answers)
+                    ? answers.stream().filter(Answer::blank).map(Answer::node).toList()
+                    : List.of();
+        }
+
         /** This node is active. */
         record Active(VaultClient node, Health health) implements Finding {}
 
@@ -80,12 +92,11 @@ public record LeaderFinder(VaultClients clients) {
      *
      * @param status empty if it didn't answer
      * @param why why there is no answer, or why the leader isn't found behind it
-     * @param version the server's version, if it says so
      */
-    public record Answer(URI node, Optional<NodeStatus> status, Optional<Failure> why, Optional<String> version) {
-        /** An answer without a version. */
-        public Answer(URI node, Optional<NodeStatus> status, Optional<Failure> why) {
-            this(node, status, why, Optional.empty());
+    public record Answer(URI node, Optional<NodeStatus> status, Optional<Failure> why) {
+        /** Whether the node says that it isn't initialised. */
+        public boolean blank() {
+            return status.equals(Optional.of(NodeStatus.NOT_INITIALISED));
         }
 
         @Override
@@ -224,7 +235,7 @@ public record LeaderFinder(VaultClients clients) {
         try {
             Health health = node.health();
             return new Asked(node, Optional.of(health),
-                    new Answer(address, Optional.of(health.meaning()), Optional.empty(), health.version()),
+                    new Answer(address, Optional.of(health.meaning()), Optional.empty()),
                     named(node, health.meaning()));
         } catch (Failure e) {
             return new Asked(node, Optional.empty(), new Answer(address, Optional.empty(), Optional.of(e)),
@@ -241,11 +252,9 @@ public record LeaderFinder(VaultClients clients) {
 
     /** The leader that a node names. Empty if its address has another scheme, which may lack TLS. */
     private static Optional<URI> leaderOf(VaultClient node) {
-        try {
-            return node.leader().address().filter(it -> node.address().getScheme().equals(it.getScheme()));
-        } catch (Failure e) {
-            // The node has reported its status, which is enough.
-            return Optional.empty();
-        }
+        // The node has reported its status, which is enough if this call fails.
+        return Failure.emptyOn(Failure.class, node::leader)
+                .flatMap(VaultClient.Leader::address)
+                .filter(it -> node.address().getScheme().equals(it.getScheme()));
     }
 }

@@ -37,8 +37,10 @@ import java.util.function.Supplier;
  * A rotation makes a new version of the secret, whose version id is the secret id's accessor, in every region. A
  * restored cluster knows only the secret ids that are older than its snapshot, so its manifest names the version of
  * each intent, and the login goes back to it.
+ *
+ * @param identity signs the logins by AWS; empty outside a function
  */
-public final class Login {
+public record Login(SecretsManagerClient secrets, Optional<SignedIdentity> identity) {
     /** The mount of the AppRole auth method. Only vault-dr uses it, so it can choose the settings. */
     public static final String MOUNT = "vault-dr";
 
@@ -47,9 +49,6 @@ public final class Login {
 
     private static final Logger LOG = LoggerFactory.getLogger(Login.class);
     private static final String CURRENT = "AWSCURRENT";
-
-    private final SecretsManagerClient secrets;
-    private final Optional<SignedIdentity> identity;
 
     /** The logins. Each has its own role and policy. */
     public enum Intent {
@@ -111,11 +110,6 @@ public final class Login {
         }
     }
 
-    private Login(SecretsManagerClient secrets, Optional<SignedIdentity> identity) {
-        this.secrets = secrets;
-        this.identity = identity;
-    }
-
     /** Logs in with secrets that {@code client} reads. */
     public static Login by(SecretsManagerClient client) {
         return new Login(client, Optional.empty());
@@ -154,11 +148,11 @@ public final class Login {
         if (aws.isEmpty()) {
             return to(cluster.login(), node, intent, Optional.empty());
         }
-        Secret signed = identity().login(aws.get(), intent.role());
+        Secret signed = signer().login(aws.get(), intent.role());
         return new Session(node, node.loginByAws(aws.get().mount(), signed).value(), Optional.empty());
     }
 
-    private SignedIdentity identity() {
+    private SignedIdentity signer() {
         return identity.orElseThrow(() -> new Failure.Terminal("log in by AWS", "this isn't a function of vault-dr",
                 "Let the function do it: ./vault-dr invoke"));
     }
@@ -200,7 +194,7 @@ public final class Login {
      */
     public void check(VaultSettings.Cluster cluster, Intent intent) {
         if (cluster.awsLogin().isPresent() && !intent.restored()) {
-            identity().login(cluster.awsLogin().get(), intent.role());
+            signer().login(cluster.awsLogin().get(), intent.role());
         } else {
             check(cluster.login(), intent);
         }

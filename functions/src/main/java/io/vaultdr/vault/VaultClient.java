@@ -207,8 +207,8 @@ public interface VaultClient {
      * @param healthyServers the ids of the servers that it hears from and that keep up
      * @param versions of the servers, by their ids
      */
-    record Autopilot(boolean healthy, int failureTolerance, List<String> voters, List<String> nonVoters,
-            Set<String> healthyServers, Map<String, String> versions) {}
+    record Autopilot(boolean healthy, List<String> voters, List<String> nonVoters, Set<String> healthyServers,
+            Map<String, String> versions) {}
 
     /** What {@code sys/init} gave: keys and root token, which stay in memory. */
     record Initialized(Secret rootToken, List<Secret> recoveryKeys) {}

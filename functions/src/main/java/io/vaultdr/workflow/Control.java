@@ -119,7 +119,7 @@ public record Control(VaultSettings vault, Ledger ledger, Supplier<Situation> si
 
     private Status status() {
         Situation situation = situations.get();
-        Judgement judgement = judge(situation);
+        Judgement judgement = Judgement.of(situation, vault);
         VaultState state = situation.state();
         return new Status(Action.STATUS, Result.DONE, vault.vault().value(), state.stage(vault.stage()),
                 state.serving(), state.since(), state.epoch(), state.lineage(), state.phase(), state.pause(),
@@ -193,7 +193,7 @@ public record Control(VaultSettings vault, Ledger ledger, Supplier<Situation> si
         if (state.serving() != Side.HOME) {
             return answer(request, Result.REFUSED, "DR already serves.");
         }
-        Judgement judgement = judge(situation);
+        Judgement judgement = Judgement.of(situation, vault);
         List<String> overridden = new ArrayList<>(judgement.gateNames());
         if (!judgement.diagnosis().rule().mayFailOver()) {
             overridden.addFirst(judgement.diagnosis().rule().name());
@@ -251,10 +251,6 @@ public record Control(VaultSettings vault, Ledger ledger, Supplier<Situation> si
         } catch (Failure e) {
             return "Failover " + incident.id() + " is open, and will start within a minute (" + e.getMessage() + ").";
         }
-    }
-
-    private Judgement judge(Situation situation) {
-        return Judgement.of(situation, vault.stage(), vault.failover().orElseThrow());
     }
 
     private void note(Request request, Epoch epoch, String event) {

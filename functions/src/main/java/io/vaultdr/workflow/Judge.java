@@ -60,7 +60,7 @@ public record Judge(VaultSettings vault, Supplier<Situation> situations, Clock c
     public Map<String, String> perform(Work work) {
         Epoch epoch = work.incident().epoch();
         Situation situation = situations.get().judging(epoch);
-        Judgement judgement = Judgement.of(situation, vault.stage(), vault.failover().orElseThrow());
+        Judgement judgement = Judgement.of(situation, vault);
         Decision decision = steppedDown(situation.state(), work) ? Decision.REJECTED
                 : work.dryRun() ? dryRun(work)
                 : decide(judgement, work);

@@ -225,8 +225,7 @@ public record Promote(Ledger ledger, Catalog catalog, Proofs proofs, Optional<Pi
         }
         result.put("lossEntries", loss.entries().isPresent() ? Long.toString(loss.entries().getAsLong()) : "unknown");
         for (Login.Intent intent : List.of(Login.Intent.VERIFY, Login.Intent.GROW)) {
-            Optional.ofNullable(snapshot.needs().login().get(intent.toString()))
-                    .ifPresent(version -> result.put(LOGIN + intent, version));
+            snapshot.login(intent).ifPresent(version -> result.put(LOGIN + intent, version));
         }
         return result;
     }

@@ -51,7 +51,10 @@ public record Verify(VaultSettings.Cluster cluster, LeaderFinder leaders, Login 
                 .finished(StepName.PROMOTE)
                 .orElseThrow(() -> new Failure.Terminal("verify the promotion", "Promote isn't done",
                         "Run the steps in their order"));
-        VaultClient node = work.deadline().within(LEADER).poll(POLL, this::active).orElseThrow(this::noneActive);
+        VaultClient node = work.deadline()
+                .within(LEADER)
+                .poll(POLL, () -> leaders.find(cluster, LOOK).active())
+                .orElseThrow(this::noneActive);
         expect("cluster id", promoted.get(Promote.CLUSTER_ID), node.health().clusterId().orElse("none"));
         try (Login.Session session = login.to(cluster.login(), node, Login.Intent.VERIFY,
                 Promote.login(work, Login.Intent.VERIFY))) {
@@ -75,17 +78,9 @@ public record Verify(VaultSettings.Cluster cluster, LeaderFinder leaders, Login 
     /** Whether a namespace with its own seal is sealed. */
     private static boolean sealed(VaultClient node, Secret token, String namespace) {
         int name = namespace.lastIndexOf('/', namespace.length() - 2) + 1;
-        try {
-            return node
-                    .read(token,
-                            namespace.substring(0, name) + "sys/namespaces/" + namespace.substring(name)
-                                    + "seal-status")
-                    .path("sealed")
-                    .asBoolean(true);
-        } catch (Failure e) {
-            // Its parent is sealed too, or the login of an old snapshot may not read this.
-            return true;
-        }
+        String path = namespace.substring(0, name) + "sys/namespaces/" + namespace.substring(name) + "seal-status";
+        // The call fails if its parent is sealed too, or if the login of an old snapshot may not read this.
+        return Failure.emptyOn(Failure.class, () -> node.read(token, path).path("sealed").asBoolean(true)).orElse(true);
     }
 
     /** What to tell people if home had an audit log and DR has none. */
@@ -100,12 +95,6 @@ public record Verify(VaultSettings.Cluster cluster, LeaderFinder leaders, Login 
             return Optional.of("Could not check whether DR has an audit log (" + e.getMessage()
                     + "). Look at bao audit list, and run the script of ./vault-dr setup again.");
         }
-    }
-
-    private Optional<VaultClient> active() {
-        return leaders.find(cluster, LOOK) instanceof LeaderFinder.Finding.Active active
-                ? Optional.of(active.node())
-                : Optional.empty();
     }
 
     private Failure noneActive() {

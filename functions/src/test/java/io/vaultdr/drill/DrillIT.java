@@ -24,6 +24,7 @@ import io.vaultdr.runtime.DrillSettings;
 import io.vaultdr.runtime.Event;
 import io.vaultdr.runtime.Json;
 import io.vaultdr.runtime.VaultSettings.Bucket;
+import io.vaultdr.snapshot.Archive;
 import io.vaultdr.testing.Eventually;
 import io.vaultdr.testing.LambdaEvents;
 import io.vaultdr.testing.Moto;
@@ -200,7 +201,7 @@ class DrillIT {
             return Json.MAPPER.createObjectNode().put("Signature", signer.sign()).toString();
         })) {
             byte[] document = "{\"outcome\":\"MET\"}\n".getBytes(StandardCharsets.UTF_8);
-            byte[] signature = new KmsSigner(moto.clients().kms(REGION), KEY).sign(ReportCheck.sha256(document));
+            byte[] signature = new KmsSigner(moto.clients().kms(REGION), KEY).sign(Archive.sha256().digest(document));
 
             assertInstanceOf(ReportCheck.Finding.Genuine.class,
                     ReportCheck.check(document, signature, key.getPublic()));

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.vaultdr.runtime.Json;
+import io.vaultdr.snapshot.Archive;
 
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +32,7 @@ class ReportCheckTest {
                 }
                 """, new String(ReportCheck.bytes(report), UTF_8));
         byte[] compact = "[{\"b\":[],\"z\":1}]".getBytes(UTF_8);
-        assertEquals(Map.of("a", HexFormat.of().formatHex(ReportCheck.sha256(compact))), ReportCheck.sections(report));
+        assertEquals(Map.of("a", HexFormat.of().formatHex(Archive.sha256().digest(compact))),
+                ReportCheck.sections(report));
     }
 }
