@@ -40,9 +40,14 @@ public final class AwsClients {
     private static final Duration CALL = Duration.ofSeconds(30);
 
     private final AwsCredentialsProvider credentials;
-    private final SdkHttpClient http = new UploadHttpClient(
-            UrlConnectionHttpClient.builder().connectionTimeout(CONNECT).socketTimeout(READ).build(), CONNECT, READ);
     private final Map<String, SdkClient> clients = new ConcurrentHashMap<>();
+
+    /** Holds the HTTP client, so that it too is made at first use. */
+    private static final class Http {
+        static final SdkHttpClient CLIENT = new UploadHttpClient(
+                UrlConnectionHttpClient.builder().connectionTimeout(CONNECT).socketTimeout(READ).build(), CONNECT,
+                READ);
+    }
 
     /** Clients that sign with {@code credentials}. */
     public AwsClients(AwsCredentialsProvider credentials) {
@@ -66,7 +71,7 @@ public final class AwsClients {
 
     /** The HTTP client that all of them use. */
     SdkHttpClient http() {
-        return http;
+        return Http.CLIENT;
     }
 
     /** Amazon S3 in {@code region}. */
@@ -143,7 +148,7 @@ public final class AwsClients {
             ClientOverrideConfiguration.Builder override) {
         return builder.region(Region.of(region))
                 .credentialsProvider(credentials)
-                .httpClient(http)
+                .httpClient(http())
                 .overrideConfiguration(override.build());
     }
 

@@ -31,6 +31,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A vault's snapshots in one S3 bucket: archives under {@code archives/}, the manifests that commit them under
@@ -53,20 +54,18 @@ public final class S3Bucket implements SnapshotStore {
     private static final int PRECONDITION_FAILED = 412;
     private static final String AGAIN = "It is looked for, and tried again";
 
-    private final S3Client s3;
-    private final S3Json objects;
+    private final Supplier<S3Client> s3;
     private final VaultSettings.Bucket bucket;
     private final VaultId vault;
     private final Clock clock;
 
-    /** The snapshots of {@code vault} in {@code bucket}; nothing is asked yet. */
+    /** The snapshots of {@code vault} in {@code bucket}. The SDK's client is made at the first call. */
     public S3Bucket(AwsClients clients, VaultSettings.Bucket bucket, VaultId vault, Clock clock) {
-        this(clients.s3(bucket), bucket, vault, clock);
+        this(() -> clients.s3(bucket), bucket, vault, clock);
     }
 
-    S3Bucket(S3Client s3, VaultSettings.Bucket bucket, VaultId vault, Clock clock) {
+    S3Bucket(Supplier<S3Client> s3, VaultSettings.Bucket bucket, VaultId vault, Clock clock) {
         this.s3 = s3;
-        this.objects = new S3Json(s3, bucket);
         this.bucket = bucket;
         this.vault = vault;
         this.clock = clock;
@@ -100,12 +99,13 @@ public final class S3Bucket implements SnapshotStore {
 
     private List<String> keys(String after) {
         return AwsCalls.read("list manifests in " + bucket.name(),
-                () -> s3.listObjectsV2Paginator(ListObjectsV2Request.builder()
-                        .bucket(bucket.name())
-                        .prefix("manifests/" + vault + "-")
-                        .startAfter(after)
-                        .overrideConfiguration(S3Json.LIMIT)
-                        .build())
+                () -> s3.get()
+                        .listObjectsV2Paginator(ListObjectsV2Request.builder()
+                                .bucket(bucket.name())
+                                .prefix("manifests/" + vault + "-")
+                                .startAfter(after)
+                                .overrideConfiguration(S3Json.LIMIT)
+                                .build())
                         .contents()
                         .stream()
                         .map(S3Object::key)
@@ -119,7 +119,7 @@ public final class S3Bucket implements SnapshotStore {
         String key = snapshot.archiveKey();
         return AwsCalls.read("read " + name(key), () -> {
             try {
-                return new Found.Here(s3.getObject(r -> r.bucket(bucket.name()).key(key)));
+                return new Found.Here(s3.get().getObject(r -> r.bucket(bucket.name()).key(key)));
             } catch (NoSuchKeyException e) {
                 return new Found.Missing();
             } catch (InvalidObjectStateException e) {
@@ -130,7 +130,7 @@ public final class S3Bucket implements SnapshotStore {
 
     @Override
     public Optional<Manifest> committed(String id) {
-        return objects.read(Manifest.key(id), Manifest.class).map(S3Json.Stored::value);
+        return objects().read(Manifest.key(id), Manifest.class).map(S3Json.Stored::value);
     }
 
     @Override
@@ -138,7 +138,7 @@ public final class S3Bucket implements SnapshotStore {
         String key = Manifest.key(manifest.id());
         Failure refused = new Failure.Retryable("write " + name(key), "another write of it was in progress", AGAIN);
         try {
-            if (objects.replace(key, Optional.empty(), manifest).isPresent()) {
+            if (objects().replace(key, Optional.empty(), manifest).isPresent()) {
                 return true;
             }
         } catch (Failure e) {
@@ -157,8 +157,10 @@ public final class S3Bucket implements SnapshotStore {
         String youngest = Manifest.archiveKey(Manifest.id(vault, before, Duration.ofMinutes(1)), "");
         return AwsCalls.read("list uploads in " + bucket.name(), () -> {
             int swept = 0;
-            for (var upload : s3.listMultipartUploadsPaginator(
-                    r -> r.bucket(bucket.name()).prefix("archives/" + vault + "-").overrideConfiguration(S3Json.LIMIT))
+            for (var upload : s3.get()
+                    .listMultipartUploadsPaginator(r -> r.bucket(bucket.name())
+                            .prefix("archives/" + vault + "-")
+                            .overrideConfiguration(S3Json.LIMIT))
                     .uploads()) {
                 // Both must be old: a copy of an old snapshot may have begun just now.
                 if (Manifest.isKeyOf(vault, upload.key()) && upload.initiated().isBefore(before)
@@ -172,18 +174,21 @@ public final class S3Bucket implements SnapshotStore {
     }
 
     private void abort(String key, String uploadId) {
-        s3.abortMultipartUpload(
-                r -> r.bucket(bucket.name()).key(key).uploadId(uploadId).overrideConfiguration(S3Json.LIMIT));
+        s3.get()
+                .abortMultipartUpload(
+                        r -> r.bucket(bucket.name()).key(key).uploadId(uploadId).overrideConfiguration(S3Json.LIMIT));
     }
 
     @Override
     public Upload begin(String key) {
         String uploadId = AwsCalls.write("begin to upload " + name(key),
-                () -> s3.createMultipartUpload(r -> r.bucket(bucket.name())
-                        .key(key)
-                        .contentType("application/gzip")
-                        .checksumAlgorithm(ChecksumAlgorithm.CRC32)
-                        .overrideConfiguration(S3Json.LIMIT)).uploadId());
+                () -> s3.get()
+                        .createMultipartUpload(r -> r.bucket(bucket.name())
+                                .key(key)
+                                .contentType("application/gzip")
+                                .checksumAlgorithm(ChecksumAlgorithm.CRC32)
+                                .overrideConfiguration(S3Json.LIMIT))
+                        .uploadId());
         return new S3Upload(key, uploadId);
     }
 
@@ -203,8 +208,8 @@ public final class S3Bucket implements SnapshotStore {
             // doubles the processor time.
             String checksum = Base64.getEncoder()
                     .encodeToString(ByteBuffer.allocate(Integer.BYTES).putInt(content.crc32()).array());
-            UploadPartResponse part = AwsCalls.write("upload part " + number + " of " + name(key),
-                    () -> s3.uploadPart(
+            UploadPartResponse part = AwsCalls.write("upload part " + number + " of " + name(key), () -> s3.get()
+                    .uploadPart(
                             r -> r.bucket(bucket.name())
                                     .key(key)
                                     .uploadId(uploadId)
@@ -225,12 +230,13 @@ public final class S3Bucket implements SnapshotStore {
                             .build())
                     .toList();
             try {
-                s3.completeMultipartUpload(r -> r.bucket(bucket.name())
-                        .key(key)
-                        .uploadId(uploadId)
-                        .multipartUpload(m -> m.parts(completed))
-                        .ifNoneMatch("*")
-                        .overrideConfiguration(LARGE));
+                s3.get()
+                        .completeMultipartUpload(r -> r.bucket(bucket.name())
+                                .key(key)
+                                .uploadId(uploadId)
+                                .multipartUpload(m -> m.parts(completed))
+                                .ifNoneMatch("*")
+                                .overrideConfiguration(LARGE));
             } catch (SdkException e) {
                 // If an earlier call succeeded and its answer was lost, the upload is gone and the object is there.
                 if (!exists()) {
@@ -246,7 +252,8 @@ public final class S3Bucket implements SnapshotStore {
         /** Lists the key, because the role may not read objects of another account. */
         private boolean exists() {
             return AwsCalls.read("look for " + name(key),
-                    () -> s3.listObjectsV2(r -> r.bucket(bucket.name()).prefix(key).overrideConfiguration(S3Json.LIMIT))
+                    () -> s3.get()
+                            .listObjectsV2(r -> r.bucket(bucket.name()).prefix(key).overrideConfiguration(S3Json.LIMIT))
                             .contents()
                             .stream()
                             .anyMatch(object -> object.key().equals(key)));
@@ -263,7 +270,11 @@ public final class S3Bucket implements SnapshotStore {
         }
     }
 
+    private S3Json objects() {
+        return new S3Json(s3.get(), bucket);
+    }
+
     private String name(String key) {
-        return objects.name(key);
+        return objects().name(key);
     }
 }

@@ -16,8 +16,6 @@ import io.vaultdr.snapshot.SnapshotStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -195,9 +193,8 @@ public record MissingCopies(List<? extends SnapshotStore> stores, List<? extends
             return Optional.of("its manifest is gone");
         }
         Manifest manifest = found.get();
-        try (Transfer transfer = Transfer.into(List.of(missing.to()), manifest.archiveKey(), scratch, deadline);
-                InputStream archive = missing.from().open(manifest)) {
-            return switch (transfer.receive(archive)) {
+        try (Transfer transfer = Transfer.into(List.of(missing.to()), manifest.archiveKey(), scratch, deadline)) {
+            return switch (transfer.receive(() -> missing.from().open(manifest))) {
                 case Archive.Bad bad -> Optional.of(
                         "it is damaged there (%s at byte %d: %s)".formatted(bad.reason(), bad.offset(), bad.detail()));
                 case Sound sound when !sound.sha256().equals(manifest.sha256()) ->
@@ -206,8 +203,6 @@ public record MissingCopies(List<? extends SnapshotStore> stores, List<? extends
                         ? Optional.of(why)
                         : Optional.empty();
             };
-        } catch (IOException e) {
-            return Optional.of("it can't be read (" + e.getMessage() + ")");
         }
     }
 }

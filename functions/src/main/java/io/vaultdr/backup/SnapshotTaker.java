@@ -23,8 +23,6 @@ import io.vaultdr.vault.VaultClient;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -68,11 +66,6 @@ public final class SnapshotTaker {
 
     /** Lambda ends a function after 15 minutes, so no run still uses an upload this old. */
     private static final Duration ABANDONED = Duration.ofMinutes(20);
-
-    static {
-        // Before the connections that carry the archive.
-        NativeCryptography.prefer();
-    }
 
     private final VaultSettings vault;
     private final Side side;
@@ -182,6 +175,8 @@ public final class SnapshotTaker {
     }
 
     private VaultClient leader() {
+        // Before the connections that carry the archive.
+        NativeCryptography.prefer();
         return finder.require(vault.cluster(side), FINDING);
     }
 
@@ -196,7 +191,9 @@ public final class SnapshotTaker {
             VaultClient.Leader before = leading(node);
             Instant takenAt = clock.instant();
             try (Transfer transfer = Transfer.into(stores, Manifest.archiveKey(id, nonce), scratch, deadline)) {
-                Sound sound = sound(receive(node, session, transfer, deadline), node);
+                Archive archive = transfer
+                        .receive(() -> node.snapshot(session.token(), deadline.within(FIRST_BYTE).left(), STALL));
+                Sound sound = sound(archive, node);
                 stillLeading(node, before, sound);
                 Manifest manifest = new Manifest(id, vault.vault(), side, takenAt, lineage, sound.bytes(),
                         sound.sha256(), sound.index(), sound.term(), clusterId, nonce, needs,
@@ -216,14 +213,6 @@ public final class SnapshotTaker {
         if (sound.index() < committed) {
             throw refused(node,
                     "its archive has index " + sound.index() + ", and " + committed + " was committed before");
-        }
-    }
-
-    private static Archive receive(VaultClient node, Login.Session session, Transfer transfer, Deadline deadline) {
-        try (InputStream stream = node.snapshot(session.token(), deadline.within(FIRST_BYTE).left(), STALL)) {
-            return transfer.receive(stream);
-        } catch (IOException e) {
-            throw new Failure.Retryable("close the snapshot's stream", e.toString(), "It is taken again", e);
         }
     }
 

@@ -17,7 +17,6 @@ import io.vaultdr.runtime.Json;
 import io.vaultdr.runtime.VaultMetrics;
 import io.vaultdr.runtime.VaultMetrics.Measure;
 import io.vaultdr.runtime.VaultSettings;
-import io.vaultdr.snapshot.Archive;
 import io.vaultdr.snapshot.Manifest;
 import io.vaultdr.snapshot.Proof;
 import io.vaultdr.snapshot.Proofs;
@@ -223,7 +222,7 @@ public record Drill(VaultSettings vault, DrillSettings settings, Ports ports, Va
     private void sign(String key, byte[] stored) {
         if (ports.reports().read(key + ".sig").isEmpty()) {
             ports.reports()
-                    .writeOnce(key + ".sig", ports.signer().sign(Archive.sha256().digest(stored)),
+                    .writeOnce(key + ".sig", ports.signer().sign(ReportCheck.sha256(stored)),
                             "application/octet-stream");
         }
     }

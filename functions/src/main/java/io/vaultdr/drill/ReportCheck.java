@@ -6,11 +6,12 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 
 import io.vaultdr.runtime.Json;
-import io.vaultdr.snapshot.Archive;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.SignatureException;
@@ -117,8 +118,17 @@ public final class ReportCheck {
                 .stream()
                 .filter(field -> !field.getKey().equals(SECTIONS))
                 .forEach(field -> hashes.put(field.getKey(),
-                        HexFormat.of().formatHex(Archive.sha256().digest(compact(field.getValue())))));
+                        HexFormat.of().formatHex(sha256(compact(field.getValue())))));
         return hashes;
+    }
+
+    /** With Java's own hash: the drill's function isn't set up to load the native library that archives use. */
+    static byte[] sha256(byte[] bytes) {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(bytes);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java runtime has SHA-256", e);
+        }
     }
 
     private static byte[] compact(JsonNode value) {

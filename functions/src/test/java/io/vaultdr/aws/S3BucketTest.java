@@ -79,7 +79,7 @@ class S3BucketTest {
     }
 
     private S3Bucket bucket() {
-        return new S3Bucket(s3, BUCKET, new VaultId("payments"), Clock.fixed(NOW, ZoneOffset.UTC));
+        return new S3Bucket(() -> s3, BUCKET, new VaultId("payments"), Clock.fixed(NOW, ZoneOffset.UTC));
     }
 
     private static ListObjectsV2Response.Builder page(String... ids) {

@@ -266,7 +266,7 @@ class SnapshotTroubleIT extends TakerCases {
         try {
             AwsClients clients = moto.clients();
             // An SDK client asks for its endpoint when it is made.
-            clients.s3("eu-central-1");
+            clients.s3(vault.buckets().getLast());
             return new S3Bucket(clients, vault.buckets().getLast(), vault.vault(), CLOCK);
         } finally {
             System.setProperty("aws.endpointUrl", endpoint);

@@ -3,6 +3,7 @@ package io.vaultdr.backup;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -62,7 +63,7 @@ class TransferTest {
             }
         };
         try (Transfer transfer = into(List.of(comparing, dr))) {
-            transfer.receive(new ByteArrayInputStream(came));
+            transfer.receive(() -> new ByteArrayInputStream(came));
             assertEquals(List.of(new Result.Committed(), new Result.Committed()), transfer.commit(manifest()));
         }
         assertArrayEquals(came, comparing.archive());
@@ -74,7 +75,7 @@ class TransferTest {
         byte[] archive = Archives.sound(Spool.PART).stored();
         archive[archive.length / 2] ^= 1;
         try (Transfer transfer = into(List.of(home, dr))) {
-            assertInstanceOf(Archive.Bad.class, transfer.receive(new ByteArrayInputStream(archive)));
+            assertInstanceOf(Archive.Bad.class, transfer.receive(() -> new ByteArrayInputStream(archive)));
         }
         assertTrue(home.aborted());
         assertTrue(dr.aborted());
@@ -90,7 +91,7 @@ class TransferTest {
                     }
                 });
         try (Transfer transfer = into(List.of(home))) {
-            Failure failure = assertThrows(Failure.Retryable.class, () -> transfer.receive(broken));
+            Failure failure = assertThrows(Failure.Retryable.class, () -> transfer.receive(() -> broken));
             assertTrue(failure.toString().contains("broke off after"), failure::toString);
         }
         assertTrue(home.aborted());
@@ -114,11 +115,22 @@ class TransferTest {
             }
         };
         try (Transfer transfer = into(List.of(slow, dr))) {
-            assertInstanceOf(Archive.Sound.class, transfer.receive(new ByteArrayInputStream(archive)));
+            assertInstanceOf(Archive.Sound.class, transfer.receive(() -> new ByteArrayInputStream(archive)));
             assertEquals(List.of(new Result.Committed(), new Result.Committed()), transfer.commit(manifest()));
         }
         assertArrayEquals(archive, slow.archive());
         assertArrayEquals(archive, dr.archive());
+    }
+
+    @Test
+    void abortsItsUploadsIfTheStreamCannotBeOpened() {
+        Failure refused = new Failure.Terminal("read a snapshot", "status 403", "Log in");
+        try (Transfer transfer = into(List.of(home))) {
+            assertSame(refused, assertThrows(Failure.class, () -> transfer.receive(() -> {
+                throw refused;
+            })));
+        }
+        assertTrue(home.aborted());
     }
 
     private Transfer into(List<? extends Uploads> buckets) {
