@@ -86,15 +86,17 @@ final class InvokeCommand extends BaseCommand {
         Path file = config != null ? config
                 : aws || Files.exists(usual) ? usual
                 : ROOT.resolve("infra-cdk/examples/automatic.yaml");
-        FunctionSpec found = function(read(file));
+        Config read = read(file);
+        FunctionSpec found = function(read);
         JsonNode json = event();
         String by = alias == null ? found.readAlias() : alias;
         if (aws) {
             say(new LambdaFunction(found.name(), found.region()).invoke(by, json, true).toString());
             return ExitCode.OK;
         }
-        return LocalInvocation.run(new LocalInvocation.Options(ROOT, file, FUNCTIONS_ZIP, found.name(), json.toString(),
-                found.region(), by), System.out, System.err);
+        return new LocalInvocation(ROOT, FUNCTIONS_ZIP, read).run(found.region(), found.name(), by, json.toString())
+                ? ExitCode.OK
+                : ExitCode.NO;
     }
 
     private FunctionSpec function(Config read) {
