@@ -1,6 +1,5 @@
 package io.vaultdr.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -63,7 +62,7 @@ final class DoctorCommand extends VaultCommand {
             List<Examined> functions) {}
 
     @Override
-    public Integer call() throws JsonProcessingException {
+    public Integer call() {
         if (atOnce < 1 || atOnce > 100) {
             throw new UsageError("--at-once " + atOnce + ": expected 1 to 100");
         }
@@ -82,7 +81,7 @@ final class DoctorCommand extends VaultCommand {
         Report report = new Report(vault, count(all, Result.OK), count(all, Result.FAILED),
                 count(all, Result.NOT_LOOKED_AT), all.stream().filter(it -> it.unanswered().isPresent()).count(), all);
         if (json) {
-            say(Json.MAPPER.writeValueAsString(report));
+            say(Json.text(report));
         } else {
             print(report);
         }

@@ -124,9 +124,9 @@ final class DrillCommand extends VaultCommand {
         // With a name of its own, a repeated request doesn't start a second drill.
         String name = UUID.randomUUID().toString();
         try {
-            return sfn.startExecution(request -> request.stateMachineArn(arn)
-                    .name(name)
-                    .input(Json.MAPPER.valueToTree(Map.of("requestedBy", by)).toString())).executionArn();
+            return sfn.startExecution(
+                    request -> request.stateMachineArn(arn).name(name).input(Json.text(Map.of("requestedBy", by))))
+                    .executionArn();
         } catch (SdkException e) {
             throw new Failure.Terminal("start a drill with " + arn, String.valueOf(e.getMessage()),
                     "Is the vault deployed on the stage proven or higher, and may you start it?", e);

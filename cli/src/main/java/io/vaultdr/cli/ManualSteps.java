@@ -43,11 +43,8 @@ record ManualSteps(URI node, VaultClients clients, Duration patience, Clock cloc
                 ? "  ▶ Restart the server on " + node + " now (systemctl restart)."
                 : "  ▶ Stop the server on " + node + ", empty its data directory, and start it again.");
         out.println("    Waiting up to " + patience.toMinutes() + " minutes for it.");
-        boolean seen = new Deadline(clock, clock.instant().plus(patience)).poll(POLL,
-                () -> (restart ? restarted(client, before) : has(client, NodeStatus.NOT_INITIALISED))
-                        ? Optional.of(true)
-                        : Optional.empty())
-                .isPresent();
+        boolean seen = new Deadline(clock, clock.instant().plus(patience)).await(POLL,
+                () -> restart ? restarted(client, before) : has(client, NodeStatus.NOT_INITIALISED));
         return List.of(new Run(node.toString(), seen ? Result.SUCCEEDED : Result.UNANSWERED,
                 seen ? "done by hand" : "not seen within " + patience));
     }

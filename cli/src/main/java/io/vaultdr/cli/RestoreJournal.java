@@ -54,7 +54,7 @@ final class RestoreJournal implements Journal {
         remembered.putAll(facts);
         try {
             Path next = file.resolveSibling(file.getFileName() + ".next");
-            Files.writeString(next, Json.MAPPER.writeValueAsString(remembered));
+            Files.writeString(next, Json.text(remembered));
             Files.move(next, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -1,14 +1,10 @@
 package io.vaultdr.cli;
 
 import io.vaultdr.infra.config.Config;
-import io.vaultdr.infra.config.Config.Vault;
-import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.infra.setup.SetupScript;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
-
-import java.util.List;
 
 @Command(
     name = "setup",
@@ -26,10 +22,7 @@ final class SetupCommand extends VaultCommand {
     @Override
     public Integer call() {
         // The script names an account only where the configuration has to have one.
-        Vault vault = find(name).inAccount(Config.ANY_ACCOUNT);
-        out().print(SetupScript.of(VaultSettingsMaker.settings(vault, ""),
-                vault.proving().map(Config.Prove::recover).orElse(List.of()), vault.breakGlass(),
-                vault.names()::roleArn));
+        out().print(SetupScript.of(find(name).inAccount(Config.ANY_ACCOUNT)));
         return ExitCode.OK;
     }
 }

@@ -1,7 +1,5 @@
 package io.vaultdr.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-
 import io.vaultdr.runtime.Json;
 import io.vaultdr.snapshot.Archive;
 
@@ -34,7 +32,7 @@ final class SnapshotCheckCommand extends BaseCommand {
     private boolean json;
 
     @Override
-    public Integer call() throws JsonProcessingException {
+    public Integer call() {
         Archive archive;
         try (InputStream in = file.equals("-") ? System.in : Files.newInputStream(readable(file))) {
             archive = Archive.check(in);
@@ -42,8 +40,8 @@ final class SnapshotCheckCommand extends BaseCommand {
             throw new UsageError(file + " can't be read: " + e.getMessage());
         }
         switch (archive) {
-            case Archive.Sound sound when json -> say(Json.MAPPER.writeValueAsString(Map.of("good", sound)));
-            case Archive.Bad bad when json -> say(Json.MAPPER.writeValueAsString(Map.of("bad", bad)));
+            case Archive.Sound sound when json -> say(Json.text(Map.of("good", sound)));
+            case Archive.Bad bad when json -> say(Json.text(Map.of("bad", bad)));
             case Archive.Sound sound -> print(sound);
             case Archive.Bad bad -> out().printf(Locale.ROOT, "bad    %s%n  reason  %s%n  offset  %,d%n  found   %s%n",
                     file, bad.reason().name().toLowerCase(Locale.ROOT).replace('_', ' '), bad.offset(), bad.detail());

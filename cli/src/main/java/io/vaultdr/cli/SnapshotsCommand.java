@@ -1,7 +1,5 @@
 package io.vaultdr.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-
 import io.vaultdr.aws.Adapters;
 import io.vaultdr.aws.AwsClients;
 import io.vaultdr.aws.S3ObjectVersions;
@@ -133,7 +131,7 @@ final class SnapshotsCommand extends BucketCommand {
             boolean ledgerAnswers, List<String> hidden, List<Row> snapshots) {}
 
     @Override
-    public Integer call() throws JsonProcessingException {
+    public Integer call() {
         if (limit < 0) {
             throw new UsageError("--limit " + limit + ": expected 0 (all) or more");
         }
@@ -156,7 +154,7 @@ final class SnapshotsCommand extends BucketCommand {
                 plans.stream().flatMap(plan -> plan.inventory().hidden().stream()).distinct().toList(),
                 all.values().stream().limit(limit == 0 ? Long.MAX_VALUE : limit).toList());
         if (json) {
-            say(Json.MAPPER.writeValueAsString(listing));
+            say(Json.text(listing));
         } else {
             print(listing, plans.getFirst(), settings.apart());
         }

@@ -1,7 +1,6 @@
 package io.vaultdr.rehearsal;
 
 import io.vaultdr.infra.config.Config;
-import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.infra.setup.SetupScript;
 import io.vaultdr.rehearsal.aws.SimulatedAws;
 import io.vaultdr.testing.Environment;
@@ -19,9 +18,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /** What a user prepares before the first deployment. */
 public final class CustomerSetup {
@@ -37,11 +34,8 @@ public final class CustomerSetup {
     public static void run(RehearsalContext context, Config config, String token, TestTls tls, URI leader)
             throws Exception {
         Path scratch = context.scratch();
-        Config.Vault vault = config.vault(VaultConfig.VAULT).orElseThrow();
         Path script = Files.writeString(scratch.resolve("setup.sh"),
-                SetupScript.of(VaultSettingsMaker.settings(vault, "none"),
-                        vault.proving().map(Config.Prove::recover).orElse(List.of()), vault.breakGlass(),
-                        vault.names()::roleArn));
+                SetupScript.of(config.vault(VaultConfig.VAULT).orElseThrow()));
         Path output = scratch.resolve("setup.log");
         var shell = Operator.signedIn(new ProcessBuilder("/bin/sh", script.toString()), context.aws().endpoint())
                 .redirectErrorStream(true)
@@ -54,7 +48,7 @@ public final class CustomerSetup {
                         server.variable("ADDR"), leader.toString(), server.variable("TOKEN"), token,
                         server.variable("CACERT"), tls.ca().toString()));
         Process process = context.processes().start(shell);
-        if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS) || process.exitValue() != 0) {
+        if (!process.waitFor(LIMIT) || process.exitValue() != 0) {
             process.destroyForcibly();
             throw new IllegalStateException("setup.sh failed; it said: " + Files.readString(output));
         }

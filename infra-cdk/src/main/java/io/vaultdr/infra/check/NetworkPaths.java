@@ -40,12 +40,7 @@ public final class NetworkPaths {
      * @param to a host or an address range
      * @param way what opens it
      */
-    public record NetworkPath(String function, String region, String vpc, String to, int port, String way) {
-        @Override
-        public String toString() {
-            return function + " in " + region + " (" + vpc + ") -> " + to + ":" + port + ": " + way;
-        }
-    }
+    public record NetworkPath(String function, String region, String vpc, String to, int port, String way) {}
 
     private record Source(String function, String region, String vpc) {}
 

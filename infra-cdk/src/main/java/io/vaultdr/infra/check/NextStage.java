@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  * @param permissions additional permissions of roles
  * @param monthly additional costs, as far as the configuration tells
  */
-public record NextStage(VaultId vault, Stage now, Stage next, List<String> keys, List<NetworkPath> paths,
-        List<String> permissions, List<Cost.Item> monthly) {
+public record NextStage(VaultId vault, Stage next, List<String> keys, List<NetworkPath> paths, List<String> permissions,
+        List<Cost.Item> monthly) {
     /** The next stage of each vault that isn't on the last one. */
     public static List<NextStage> of(Config config) {
         return config.vaults()
@@ -40,7 +40,7 @@ public record NextStage(VaultId vault, Stage now, Stage next, List<String> keys,
         keys.add(at + "stage: " + ValueFormat.written(next));
         if (vault.activeActive().isPresent() && next != Stage.PROVEN) {
             // The same functions run on every stage. It only decides what they may do.
-            return new NextStage(vault.id(), vault.stage(), next, keys, List.of(), List.of(), List.of());
+            return new NextStage(vault.id(), next, keys, List.of(), List.of(), List.of());
         }
         switch (next) {
             case BACKUP -> throw new IllegalArgumentException("backup is the first stage");
@@ -83,7 +83,7 @@ public record NextStage(VaultId vault, Stage now, Stage next, List<String> keys,
                         config.vaults().stream().map(it -> it.id().equals(vault.id()) ? vault.on(next) : it).toList())
                 : config;
         List<NetworkPath> now = NetworkPaths.of(config);
-        return new NextStage(vault.id(), vault.stage(), next, List.copyOf(keys),
+        return new NextStage(vault.id(), next, List.copyOf(keys),
                 NetworkPaths.of(then).stream().filter(it -> !now.contains(it)).toList(),
                 permissions(config, vault, next), more(Cost.of(config), Cost.of(then)));
     }

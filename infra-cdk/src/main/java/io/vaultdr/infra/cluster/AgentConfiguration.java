@@ -2,9 +2,9 @@ package io.vaultdr.infra.cluster;
 
 import io.vaultdr.infra.config.Names;
 import io.vaultdr.infra.construct.VaultDrStack;
-import io.vaultdr.infra.function.SettingsLayer;
 import io.vaultdr.infra.iam.Permission;
 import io.vaultdr.infra.iam.Permissions;
+import io.vaultdr.runtime.Json;
 
 import org.yaml.snakeyaml.Yaml;
 
@@ -148,7 +148,7 @@ final class AgentConfiguration {
                                 .stream()
                                 .map(ServerMetric::served)
                                 .collect(Collectors.joining("|")));
-        String json = SettingsLayer.json(new Yaml().load(yaml));
+        String json = Json.text(new Yaml().load(yaml));
         if (json.length() > VaultDrStack.STANDARD_PARAMETER) {
             throw new IllegalStateException("the agent's configuration has " + json.length() + " characters, expected "
                     + VaultDrStack.STANDARD_PARAMETER

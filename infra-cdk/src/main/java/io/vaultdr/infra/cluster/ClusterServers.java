@@ -7,9 +7,9 @@ import io.vaultdr.infra.construct.PagingTopic;
 import io.vaultdr.infra.construct.VaultDrStack;
 import io.vaultdr.infra.construct.VaultStack;
 import io.vaultdr.infra.function.Functions;
-import io.vaultdr.infra.function.SettingsLayer;
 import io.vaultdr.infra.function.StackFunctions;
 import io.vaultdr.model.Side;
+import io.vaultdr.runtime.Json;
 
 import software.constructs.Construct;
 
@@ -33,7 +33,7 @@ final class ClusterServers {
         NodeSecurity security = new NodeSecurity(stack, "Security", name, cluster, vault.peerRanges(cluster));
         LoadBalancer balancer = new LoadBalancer(stack, "Clients", name, cluster, subnets, security.balancer(),
                 vault.activeActive());
-        VaultDrStack.parameter(stack, "Node", names.nodeSettings(side), SettingsLayer.json(node));
+        VaultDrStack.parameter(stack, "Node", names.nodeSettings(side), Json.text(node));
         WatchedCluster watched = WatchedCluster.of(vault, side);
         AgentConfiguration.deploy(new Construct(stack, "Agent"), watched);
         boolean reserved = side == Side.DR && vault.servers().orElseThrow().capacityReservation();

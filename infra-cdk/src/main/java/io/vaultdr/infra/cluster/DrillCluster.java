@@ -11,10 +11,10 @@ import io.vaultdr.infra.construct.PagingTopic;
 import io.vaultdr.infra.construct.VaultDrStack;
 import io.vaultdr.infra.function.DrillClusterFunction;
 import io.vaultdr.infra.function.FunctionSpec;
-import io.vaultdr.infra.function.SettingsLayer;
 import io.vaultdr.infra.function.StackFunctions;
 import io.vaultdr.infra.function.VaultDrFunction;
 import io.vaultdr.runtime.Event;
+import io.vaultdr.runtime.Json;
 
 import software.amazon.awscdk.Aspects;
 import software.amazon.awscdk.services.ec2.CfnSecurityGroup;
@@ -54,7 +54,7 @@ public final class DrillCluster extends Construct {
         IsolatedNetwork network = new IsolatedNetwork(this, "Network", names, node.region(), "drill",
                 Stream.concat(spec.permissions().stream(), ServerGroup.permissions(names, parameter, node).stream())
                         .toList());
-        VaultDrStack.parameter(this, "Node", parameter, SettingsLayer.json(node));
+        VaultDrStack.parameter(this, "Node", parameter, Json.text(node));
         new ServerGroup(this, "Servers", vault,
                 new ServerGroup.Props(names.drillGroup(), names.drillNodeRole(node.region()), parameter,
                         Names.drillInstances(vault.id()), node, 0,

@@ -1,7 +1,5 @@
 package io.vaultdr.infra.function;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-
 import io.vaultdr.infra.config.Config.Cluster;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.VaultSettingsMaker;
@@ -37,7 +35,7 @@ public final class SettingsLayer {
     public static Map<String, String> files(Vault vault, String topicArn, Object... more) {
         Map<String, String> files = new TreeMap<>();
         Stream.concat(Stream.of(VaultSettingsMaker.settings(vault, topicArn)), Stream.of(more))
-                .forEach(record -> files.put(Settings.file(record.getClass()), json(record)));
+                .forEach(record -> files.put(Settings.file(record.getClass()), Json.text(record)));
         vault.home().ca().ifPresent(pem -> files.put(Settings.authorities(Side.HOME), pem));
         vault.dr().flatMap(Cluster::ca).ifPresent(pem -> files.put(Settings.authorities(Side.DR), pem));
         return files;
@@ -57,14 +55,5 @@ public final class SettingsLayer {
                         .description("Settings of the functions of " + stack.getStackName())
                         .code(Code.fromAsset(directory))
                         .build());
-    }
-
-    /** Settings as functions and nodes read them. */
-    public static String json(Object settings) {
-        try {
-            return Json.MAPPER.writeValueAsString(settings);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(settings + " as JSON", e);
-        }
     }
 }

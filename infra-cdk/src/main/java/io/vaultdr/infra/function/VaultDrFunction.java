@@ -12,7 +12,6 @@ import io.vaultdr.runtime.Event;
 
 import software.amazon.awscdk.RemovalPolicy;
 import software.amazon.awscdk.Size;
-import software.amazon.awscdk.Stack;
 import software.amazon.awscdk.services.ec2.ISecurityGroup;
 import software.amazon.awscdk.services.ec2.IVpc;
 import software.amazon.awscdk.services.ec2.Peer;
@@ -132,7 +131,8 @@ public final class VaultDrFunction extends Construct {
 
     private IRole role(Queue undelivered) {
         List<Permission> permissions = new ArrayList<>();
-        permissions.add(Permission.onPattern(arn("logs", "log-group:/aws/lambda/" + spec.name()) + ":log-stream:*",
+        permissions.add(Permission.onPattern(
+                spec.names.arn("logs", spec.region, "log-group:/aws/lambda/" + spec.name() + ":log-stream:*"),
                 "Each instance of the function writes a stream of its own", "logs:CreateLogStream",
                 "logs:PutLogEvents"));
         permissions.add(Permissions.unscoped("xray:PutTraceSegments", "xray:PutTelemetryRecords"));
@@ -147,20 +147,16 @@ public final class VaultDrFunction extends Construct {
                     .actions(List.of(NETWORK))
                     .resources(List.of("*"))
                     .conditions(Map.of("ArnEquals",
-                            Map.of("lambda:SourceFunctionArn", arn("lambda", "function:" + spec.name()))))
+                            Map.of("lambda:SourceFunctionArn",
+                                    spec.names.arn("lambda", spec.region, "function:" + spec.name()))))
                     .build());
         }
         permissions.addAll(spec.permissions());
         return Roles
-                .role(this, "Role", spec.name() + "-" + Stack.of(this).getRegion(),
-                        new ServicePrincipal("lambda.amazonaws.com"), permissions, denials)
+                .role(this, "Role", spec.name() + "-" + spec.region, new ServicePrincipal("lambda.amazonaws.com"),
+                        permissions, denials)
                 // The policy is complete; constructs would add the same once more.
                 .withoutPolicyUpdates();
-    }
-
-    private String arn(String service, String resource) {
-        Stack stack = Stack.of(this);
-        return String.join(":", "arn:aws", service, stack.getRegion(), stack.getAccount(), resource);
     }
 
     private void triggers() {

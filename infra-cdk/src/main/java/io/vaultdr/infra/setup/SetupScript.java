@@ -1,8 +1,9 @@
 package io.vaultdr.infra.setup;
 
 import io.vaultdr.infra.config.Config;
-import io.vaultdr.infra.function.SettingsLayer;
+import io.vaultdr.infra.config.VaultSettingsMaker;
 import io.vaultdr.infra.iam.SecretPolicies;
+import io.vaultdr.runtime.Json;
 import io.vaultdr.runtime.VaultSettings;
 import io.vaultdr.runtime.VaultSettings.AwsLogin;
 import io.vaultdr.setup.VaultSetup;
@@ -255,6 +256,12 @@ public final class SetupScript {
             @ALL@
             """;
 
+    /** The script for a vault that has an account. */
+    public static String of(Config.Vault vault) {
+        return of(VaultSettingsMaker.settings(vault, ""), vault.proving().map(Config.Prove::recover).orElse(List.of()),
+                vault.breakGlass(), vault.names()::roleArn);
+    }
+
     /**
      * The script for a vault, for POSIX sh and {@code bao} or {@code vault}.
      *
@@ -262,7 +269,7 @@ public final class SetupScript {
      * below
      * @param roles region, purpose → the ARN of the role of that function
      */
-    public static String of(VaultSettings vault, List<String> recover, Config.BreakGlass breakGlass,
+    static String of(VaultSettings vault, List<String> recover, Config.BreakGlass breakGlass,
             BinaryOperator<String> roles) {
         StringBuilder script = new StringBuilder(HEAD);
         Optional<VaultSettings.Bucket> copy = VaultSetup.copy(vault);
@@ -305,7 +312,7 @@ public final class SetupScript {
                 .replace("@MADE@", vault.initialises() ? "made" : "")
                 .replace("@MOUNT@", VaultSetup.MOUNT)
                 .replace("@METHOD@", Login.MOUNT)
-                .replace("@TUNE@", SettingsLayer.json(VaultSetup.UNLOCKED))
+                .replace("@TUNE@", Json.text(VaultSetup.UNLOCKED))
                 .replace("@PRODUCT@", vault.edition().toString())
                 .replace("@OLDEST@", vault.edition().oldest())
                 .replace("@AUDIT@", openBao
@@ -392,7 +399,7 @@ public final class SetupScript {
                 aws secretsmanager put-resource-policy --region %s --secret-id %s --block-public-policy \\
                   --resource-policy %s </dev/null >/dev/null
                 """.formatted(quoted(place.region()), quoted(place.login() + "/" + Intent.BREAK_GLASS),
-                quoted(SettingsLayer.json(SecretPolicies.readBy(roles))));
+                quoted(Json.text(SecretPolicies.readBy(roles))));
     }
 
     private static String profile(Place place) {
