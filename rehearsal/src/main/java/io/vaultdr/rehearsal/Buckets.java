@@ -118,7 +118,7 @@ public final class Buckets {
                 byte[] archive = bytes(region, snapshot.archiveKey());
                 s3.putObject(it -> it.bucket(name(region)).key(older.archiveKey()), RequestBody.fromBytes(archive));
                 s3.putObject(it -> it.bucket(name(region)).key(Manifest.key(older.id())),
-                        RequestBody.fromString(Json.MAPPER.valueToTree(older).toString()));
+                        RequestBody.fromString(Json.text(older)));
             }
         }
         return older;

@@ -285,20 +285,16 @@ public final class Clients implements AutoCloseable {
         int status(Side side, String key, Map<String, ?> value) {
             List<URI> all = nodes.apply(side);
             URI address = all.get(Math.floorMod(node.get(), all.size()));
-            int status = 0;
-            try {
-                String method = value.isEmpty() ? "GET" : "POST";
-                status = token.isEmpty() ? 403 : call(address).call(method, MOUNT + "/" + key, value).status();
-                if (status == 403) {
-                    var answer = new VaultApi(http, address, "", PATIENCE).call("POST", "auth/approle/login",
-                            Map.of("role_id", login.roleId(), "secret_id", login.secretId()));
-                    token = answer.body().at("/auth/client_token").asText();
-                    status = answer.status() == 200
-                            ? call(address).call(method, MOUNT + "/" + key, value).status()
-                            : answer.status();
-                }
-            } catch (IOException e) {
-                status = 0;
+            String method = value.isEmpty() ? "GET" : "POST";
+            int status = token.isEmpty() ? 403 : call(address).attempt(method, MOUNT + "/" + key, value).status();
+            if (status == 403) {
+                var answer = call(address).with("")
+                        .attempt("POST", "auth/approle/login",
+                                Map.of("role_id", login.roleId(), "secret_id", login.secretId()));
+                token = answer.body().at("/auth/client_token").asText();
+                status = answer.status() == 200
+                        ? call(address).attempt(method, MOUNT + "/" + key, value).status()
+                        : answer.status();
             }
             if (status / 100 != 2 && status != 404) {
                 node.incrementAndGet();

@@ -1,6 +1,7 @@
 package io.vaultdr.rehearsal;
 
 import io.vaultdr.rehearsal.Console.Tone;
+import io.vaultdr.rehearsal.Timeline.Change;
 import io.vaultdr.rehearsal.aws.AwsEvent;
 
 import java.time.Instant;
@@ -107,37 +108,26 @@ public final class EventLog {
 
     /** The alarms of failed health checks, and the instances that changed, for the timeline. */
     List<Report.Span> spans(Instant start, Instant end) {
-        Map<String, List<Report.Span>> lanes = new LinkedHashMap<>();
+        Map<String, List<Change>> lanes = new LinkedHashMap<>();
         all(AwsEvent.AlarmChanged.class).filter(it -> it.alarm().contains(UNREACHED))
-                .forEach(it -> change(lanes, "alarm " + it.alarm().replaceFirst(".*" + UNREACHED, ""), it.at(), end,
-                        it.to().equals("ALARM") ? "ALARM" : "", "alarm"));
-        all(AwsEvent.InstanceChanged.class).forEach(it -> change(lanes, it.instance().substring(0, 8) + " " + it.zone(),
-                it.at(), end, it.state().equals("Terminated") ? "" : it.state(), switch (it.state()) {
+                .forEach(it -> lanes
+                        .computeIfAbsent("alarm " + it.alarm().replaceFirst(".*" + UNREACHED, ""),
+                                _ -> new ArrayList<>())
+                        .add(new Change(it.at(), it.to().equals("ALARM") ? "ALARM" : "", "alarm")));
+        all(AwsEvent.InstanceChanged.class).forEach(it -> lanes
+                .computeIfAbsent(it.instance().substring(0, 8) + " " + it.zone(), _ -> new ArrayList<>())
+                .add(new Change(it.at(), it.state().equals("Terminated") ? "" : it.state(), switch (it.state()) {
                     case "InService" -> "home";
                     case "Pending:Wait" -> "modelled";
                     default -> "alarm";
-                }));
+                })));
         // A lane with the same state all the time says nothing.
-        return lanes.values()
+        return lanes.entrySet()
                 .stream()
-                .map(lane -> lane.stream()
-                        .map(it -> it.since(start))
-                        .filter(it -> !it.text().isEmpty() && it.to().isAfter(start))
-                        .toList())
+                .map(lane -> Timeline.spans(lane.getKey(), lane.getValue(), start, end))
                 .filter(lane -> lane.size() > 1
                         || lane.stream().anyMatch(it -> it.from().isAfter(start) || it.to().isBefore(end)))
                 .flatMap(List::stream)
                 .toList();
-    }
-
-    /** Ends the last span of a lane and begins another. */
-    private static void change(Map<String, List<Report.Span>> lanes, String name, Instant at, Instant end, String text,
-            String kind) {
-        List<Report.Span> lane = lanes.computeIfAbsent(name, _ -> new ArrayList<>());
-        if (!lane.isEmpty()) {
-            Report.Span last = lane.removeLast();
-            lane.add(new Report.Span(name, last.text(), last.from(), at, last.kind()));
-        }
-        lane.add(new Report.Span(name, text, at, end, kind));
     }
 }

@@ -3,21 +3,19 @@ package io.vaultdr.rehearsal;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.vaultdr.rehearsal.Console.Tone;
+import io.vaultdr.rehearsal.aws.Background;
 import io.vaultdr.rehearsal.aws.Trees;
+import io.vaultdr.testing.OwnJvm;
 import io.vaultdr.testing.ServerProgram;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
@@ -53,28 +51,25 @@ public record Operator(RehearsalContext context, Path hosts, Supplier<String> to
     }
 
     /** Types {@code vault-dr} with these arguments and waits for the end of the command. */
-    public Ran run(String... arguments) throws IOException, InterruptedException, TimeoutException {
+    public Ran run(String... arguments) throws Exception {
         String typed = "vault-dr " + String.join(" ", arguments);
         context.console().say(Tone.ACT, "operator: $ " + typed);
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED", "-Djdk.net.hosts.file=" + hosts, "-cp",
-                System.getProperty("java.class.path"), context.commands().getName()));
-        command.addAll(Arrays.asList(arguments));
+        List<String> command = new ArrayList<>(OwnJvm.command(context.commands(), arguments));
+        command.addAll(1, List.of("--enable-native-access=ALL-UNNAMED", "-Djdk.net.hosts.file=" + hosts));
         ProcessBuilder shell = signedIn(new ProcessBuilder(command), context.aws().endpoint())
                 .directory(folder().toFile())
                 .redirectErrorStream(true);
         shell.environment().put(ServerProgram.used().variable("TOKEN"), token.get());
         Process process = context.processes().start(shell);
-        var said = CompletableFuture.supplyAsync(() -> lines(process));
-        if (!process.waitFor(LONGEST.toSeconds(), TimeUnit.SECONDS)) {
+        var said = Background.begin(() -> lines(process));
+        if (!process.waitFor(LONGEST)) {
             process.destroyForcibly();
             throw new TimeoutException(typed + " did not end within " + LONGEST);
         }
-        return new Ran(process.exitValue(), said.join());
+        return new Ran(process.exitValue(), said.get());
     }
 
-    private List<String> lines(Process process) {
+    private List<String> lines(Process process) throws IOException {
         List<String> lines = new ArrayList<>();
         try (BufferedReader reader = process.inputReader()) {
             reader.lines().forEach(line -> {
@@ -82,8 +77,6 @@ public record Operator(RehearsalContext context, Path hosts, Supplier<String> to
                 context.console()
                         .say(Tone.PLAIN, "    " + (line.length() > SHOWN ? line.substring(0, SHOWN) + "…" : line));
             });
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         return lines;
     }

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 
 /** A real PostgreSQL server on loopback, with an empty database; it ends with this JVM. */
 final class Postgres implements AutoCloseable {
@@ -94,7 +93,7 @@ final class Postgres implements AutoCloseable {
         Process started = program.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
-        if (!started.waitFor(LONGEST.toSeconds(), TimeUnit.SECONDS)) {
+        if (!started.waitFor(LONGEST)) {
             started.destroyForcibly();
         }
         return started.waitFor();

@@ -31,32 +31,17 @@ import java.util.stream.Stream;
  * One rehearsal of one scenario: starts the simulated AWS and the vault's servers, deploys what the CDK app
  * synthesises, lets clients work, plays the scenario, and compares the end with what is expected.
  */
-final class Rehearsal<V extends RehearsedVault> {
+record Rehearsal<V extends RehearsedVault>(Rehearse.Options options, Scenario<V> scenario, Console console,
+        Path scratch, ChildProcesses processes) {
     private static final Duration FAST_SLOT = Duration.ofSeconds(2);
 
     private static final Duration BETWEEN_WRITES = Duration.ofMillis(150);
 
-    private final Rehearse.Options options;
-    private final Scenario<V> scenario;
-    private final Console console;
-    private final Path scratch;
-    private final ChildProcesses processes;
-    private final Slots slots;
-    private final EventLog events;
-
-    Rehearsal(Rehearse.Options options, Scenario<V> scenario, Console console, Path scratch, ChildProcesses processes) {
-        this.options = options;
-        this.scenario = scenario;
-        this.console = console;
-        this.scratch = scratch;
-        this.processes = processes;
-        this.slots = new Slots(options.fast() ? FAST_SLOT : Slots.DEFAULT_LENGTH);
-        this.events = new EventLog(console, Rehearse::giveUp);
-    }
-
     /** Plays the scenario and writes the report; whether it went as expected. */
     boolean play() throws Exception {
         printHead();
+        var slots = new Slots(options.fast() ? FAST_SLOT : Slots.DEFAULT_LENGTH);
+        var events = new EventLog(console, Rehearse::giveUp);
         boolean asExpected = false;
         try (var aws = new SimulatedAws(
                 new SimulatedAws.Setup(options.root(), scratch, slots.length(), processes::start, events::add))) {
@@ -153,7 +138,8 @@ final class Rehearsal<V extends RehearsedVault> {
 
     private Report report(RehearsalContext context, V vault, Clients clients, Clients.Writes writes,
             RehearsedStrategy strategy, Instant begun, Instant end, Optional<String> broken) throws IOException {
-        List<Report.Page> pages = events.pages().stream().filter(page -> !page.at().isBefore(begun)).toList();
+        Slots slots = context.slots();
+        List<Report.Page> pages = context.events().pages().stream().filter(page -> !page.at().isBefore(begun)).toList();
         // Before the event everything is the same: a window and a quarter of it are enough.
         Instant start = vault.eventAt()
                 .map(at -> at.minus(slots.span(Slots.WINDOW * 5 / 4)))
@@ -176,7 +162,7 @@ final class Rehearsal<V extends RehearsedVault> {
         marks.removeIf(mark -> mark.at().isBefore(start));
         marks.sort(Comparator.comparing(Report.Mark::at));
         List<Report.Span> spans = new ArrayList<>(course.spans());
-        spans.addAll(events.spans(start, end));
+        spans.addAll(context.events().spans(start, end));
         List<Report.Model> models = new ArrayList<>(course.models());
         models.addAll(vault.models());
         List<String> findings = incident.map(Incident::findings).orElse(List.of());

@@ -13,11 +13,13 @@ import io.vaultdr.rehearsal.aws.EventRules;
 import io.vaultdr.rehearsal.aws.Machines;
 import io.vaultdr.rehearsal.aws.SimulatedAws;
 import io.vaultdr.rehearsal.aws.Trees;
+import io.vaultdr.runtime.Deadline;
 import io.vaultdr.snapshot.Manifest;
 import io.vaultdr.snapshot.Proof;
 
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -200,18 +202,10 @@ public abstract class RehearsedVault implements AutoCloseable {
 
     /** Waits until {@code found} has a sentence to say, for {@code limit} at most. */
     public void await(String what, Duration limit, Supplier<Optional<String>> found) throws Exception {
-        Instant end = Instant.now().plus(limit);
-        while (true) {
-            Optional<String> sentence = found.get();
-            if (sentence.isPresent()) {
-                console.say(Tone.ACT, sentence.get());
-                return;
-            }
-            if (Instant.now().isAfter(end)) {
-                throw new TimeoutException(what + ": not within " + limit.toSeconds() + " s. " + newestDecision());
-            }
-            Thread.sleep(POLL);
-        }
+        String sentence = new Deadline(Clock.systemUTC(), Instant.now().plus(limit)).poll(POLL, found)
+                .orElseThrow(() -> new TimeoutException(
+                        what + ": not within " + limit.toSeconds() + " s. " + newestDecision()));
+        console.say(Tone.ACT, sentence);
     }
 
     /** What the functions last decided, for a wait that fails. */

@@ -1,6 +1,7 @@
 package io.vaultdr.rehearsal;
 
 import io.vaultdr.infra.config.Names;
+import io.vaultdr.rehearsal.Timeline.Change;
 import io.vaultdr.rehearsal.aws.SimulatedAws;
 
 import software.amazon.awssdk.services.route53.Route53Client;
@@ -34,8 +35,6 @@ final class Route53Records implements Resolver.Zone {
 
     /** Lane of the timeline → its values, each from the time when it was first seen. */
     private final Map<String, List<Change>> changes = new ConcurrentSkipListMap<>();
-
-    private record Change(Instant at, String value) {}
 
     Route53Records(SimulatedAws aws, double pace) {
         this.aws = aws;
@@ -101,24 +100,15 @@ final class Route53Records implements Resolver.Zone {
 
     private void note(String lane, String value) {
         List<Change> values = changes.computeIfAbsent(lane, _ -> new CopyOnWriteArrayList<>());
-        if (values.isEmpty() || !values.getLast().value.equals(value)) {
-            values.add(new Change(Instant.now(), value));
+        if (values.isEmpty() || !values.getLast().text().equals(value)) {
+            values.add(new Change(Instant.now(), value, value.endsWith("/0") ? "home" : "dr"));
         }
     }
 
     /** Weights and flags for the timeline. */
     List<Report.Span> spans(Instant start, Instant end) {
         List<Report.Span> spans = new ArrayList<>();
-        changes.forEach((lane, values) -> {
-            for (int i = 0; i < values.size(); i++) {
-                Change change = values.get(i);
-                Instant to = i + 1 < values.size() ? values.get(i + 1).at : end;
-                if (!change.value.isEmpty() && to.isAfter(start)) {
-                    spans.add(new Report.Span(lane, change.value, change.at, to,
-                            change.value.endsWith("/0") ? "home" : "dr").since(start));
-                }
-            }
-        });
+        changes.forEach((lane, values) -> spans.addAll(Timeline.spans(lane, values, start, end)));
         return spans;
     }
 

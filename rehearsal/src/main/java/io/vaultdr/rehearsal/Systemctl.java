@@ -15,7 +15,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -82,7 +81,7 @@ public final class Systemctl implements AutoCloseable {
             shell.environment().put("MACHINE", machine.toString());
             shell.environment().put("PATH", machine + ":" + System.getenv("PATH"));
             Process process = processes.start(shell);
-            if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!process.waitFor(limit)) {
                 process.destroyForcibly();
                 return new CommandResult(124, "", "not within " + limit);
             }

@@ -12,13 +12,29 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Puts what was recorded into the report's timeline. */
 final class Timeline {
     private static final int INTERVALS = 120;
 
     private Timeline() {}
+
+    /** A lane shows {@code text} from this moment on; nothing if it is empty. {@code kind} decides the colour. */
+    record Change(Instant at, String text, String kind) {}
+
+    /** The states of one lane. Each lasts until the next change. */
+    static List<Report.Span> spans(String name, List<Change> lane, Instant start, Instant end) {
+        List<Report.Span> spans = new ArrayList<>();
+        for (int i = 0; i < lane.size(); i++) {
+            Change change = lane.get(i);
+            Instant to = i + 1 < lane.size() ? lane.get(i + 1).at : end;
+            if (!change.text.isEmpty() && to.isAfter(start)) {
+                spans.add(new Report.Span(name, change.text, change.at, to, change.kind).since(start));
+            }
+        }
+        return spans;
+    }
 
     /** What each region saw of home, slot by slot. */
     static List<Report.Span> evidence(EvidenceLog evidence, Slots slots, Instant start, Instant end) {
@@ -31,13 +47,11 @@ final class Timeline {
 
     /** The side that DNS sent clients to. */
     static List<Report.Span> dns(Resolver dns, Instant start, Instant end) {
-        List<Resolver.Turn> turns = new ArrayList<>(List.of(new Resolver.Turn(start, Side.HOME, "weights 100/0")));
-        turns.addAll(dns.turns());
-        return IntStream.range(0, turns.size()).mapToObj(i -> {
-            Resolver.Turn turn = turns.get(i);
-            return new Report.Span("DNS answers", turn.side() + " (" + turn.why() + ")", turn.at(),
-                    i + 1 < turns.size() ? turns.get(i + 1).at() : end, turn.side().toString());
-        }).toList();
+        List<Change> turns = Stream
+                .concat(Stream.of(new Resolver.Turn(start, Side.HOME, "weights 100/0")), dns.turns().stream())
+                .map(turn -> new Change(turn.at(), turn.side() + " (" + turn.why() + ")", turn.side().toString()))
+                .toList();
+        return spans("DNS answers", turns, start, end);
     }
 
     /** How the writes of each interval ended. */

@@ -3,6 +3,7 @@ package io.vaultdr.rehearsal;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.vaultdr.model.Side;
+import io.vaultdr.runtime.Parallel;
 import io.vaultdr.testing.BaoServer;
 import io.vaultdr.testing.Eventually;
 import io.vaultdr.testing.Ports;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -105,9 +105,7 @@ public final class VaultServers implements AutoCloseable {
 
     /** Starts home's servers and initialises the first, which then leads. */
     public void initialiseHome() {
-        try (var threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory())) {
-            nodes(Side.HOME).forEach(node -> threads.execute(node.server()::start));
-        }
+        Parallel.run(nodes(Side.HOME), node -> node.server().start());
         rootToken = nodes(Side.HOME).getFirst().server().initialize();
     }
 

@@ -4,7 +4,6 @@ import static io.vaultdr.rehearsal.aws.Gateway.element;
 
 import io.vaultdr.rehearsal.aws.Gateway.Message;
 
-import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -30,7 +29,7 @@ record AutoScaling(Groups groups, Consumer<AwsEvent> events) implements Gateway.
         switch (operation) {
             case "DescribeAutoScalingGroups" -> {
                 return members("AutoScalingGroups",
-                        Gateway.members(form, "AutoScalingGroupNames")
+                        Gateway.members(form, "AutoScalingGroupNames.member")
                                 .stream()
                                 .flatMap(it -> groups.view(region, it).stream()),
                         AutoScaling::group);
@@ -46,10 +45,10 @@ record AutoScaling(Groups groups, Consumer<AwsEvent> events) implements Gateway.
             case "SetDesiredCapacity", "UpdateAutoScalingGroup" -> {
                 int wanted = Integer.parseInt(form.getOrDefault("DesiredCapacity", ""));
                 groups.capacity(region, name, wanted);
-                events.accept(new AwsEvent.CapacityChanged(Instant.now(), name, wanted));
+                events.accept(new AwsEvent.CapacityChanged(name, wanted));
             }
             case "SuspendProcesses", "ResumeProcesses" -> groups.suspend(region, name,
-                    Gateway.members(form, "ScalingProcesses"), operation.equals("SuspendProcesses"));
+                    Gateway.members(form, "ScalingProcesses.member"), operation.equals("SuspendProcesses"));
             case "CompleteLifecycleAction" -> groups.complete(region, name, hook, instance,
                     form.getOrDefault("LifecycleActionResult", "").equals("CONTINUE"));
             case "RecordLifecycleActionHeartbeat" -> groups.heartbeat(region, name, hook, instance);

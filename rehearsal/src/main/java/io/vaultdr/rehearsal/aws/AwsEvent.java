@@ -6,9 +6,7 @@ import java.util.Optional;
 
 /** Something that happened in the simulated AWS, for the console, the timeline and the report. */
 public sealed interface AwsEvent {
-    Instant at();
-
-    record FunctionStarted(Instant at, String region, String function) implements AwsEvent {}
+    record FunctionStarted(String region, String function) implements AwsEvent {}
 
     /**
      * A function has ended.
@@ -20,33 +18,33 @@ public sealed interface AwsEvent {
             Optional<String> error) implements AwsEvent {}
 
     /** A function wrote a log line of the level WARN or ERROR. */
-    record Logged(Instant at, String function, String level, String line) implements AwsEvent {}
+    record Logged(String function, String level, String line) implements AwsEvent {}
 
     record AlarmChanged(Instant at, String alarm, String from, String to) implements AwsEvent {}
 
     /** An execution of a state machine started or ended. */
-    record ExecutionChanged(Instant at, String execution, String status) implements AwsEvent {}
+    record ExecutionChanged(String execution, String status) implements AwsEvent {}
 
-    record StateEntered(Instant at, String execution, String state) implements AwsEvent {}
+    record StateEntered(String execution, String state) implements AwsEvent {}
 
     /** A call was answered with AccessDenied, because the function's role doesn't grant it. */
-    record CallDenied(Instant at, String function, String action, String resource) implements AwsEvent {}
+    record CallDenied(String function, String action, String resource) implements AwsEvent {}
 
     /** A message was published to a topic. */
     record Paged(Instant at, String subject, String message) implements AwsEvent {}
 
     /** A document of Run Command ended on a machine. */
-    record CommandRun(Instant at, String document, String instance, int exitCode) implements AwsEvent {}
+    record CommandRun(String document, String instance, int exitCode) implements AwsEvent {}
 
     /** The desired capacity of a group was set. */
-    record CapacityChanged(Instant at, String group, int desired) implements AwsEvent {}
+    record CapacityChanged(String group, int desired) implements AwsEvent {}
 
     /** An instance of a group changed its lifecycle state. */
-    record InstanceChanged(Instant at, String group, String instance, String zone, String state) implements AwsEvent {}
+    record InstanceChanged(Instant at, String instance, String zone, String state) implements AwsEvent {}
 
     /** An instance refresh began or ended. */
-    record RefreshChanged(Instant at, String group, String status) implements AwsEvent {}
+    record RefreshChanged(String group, String status) implements AwsEvent {}
 
     /** A load balancer found a target healthy or unhealthy. */
-    record TargetChanged(Instant at, String loadBalancer, String target, boolean healthy) implements AwsEvent {}
+    record TargetChanged(String loadBalancer, String target, boolean healthy) implements AwsEvent {}
 }

@@ -4,10 +4,8 @@ import static io.vaultdr.rehearsal.aws.Gateway.element;
 
 import io.vaultdr.rehearsal.aws.Gateway.Message;
 
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -28,10 +26,7 @@ record Ec2(Groups groups) implements Gateway.Service {
             if (!name.startsWith("tag:") && !name.equals("instance-state-name")) {
                 throw new Refused(400, "InvalidParameterValue", "the filter " + name + " isn't simulated");
             }
-            Set<String> values = new HashSet<>();
-            for (int n = 1; form.containsKey(filter + "Value." + n); n++) {
-                values.add(form.getOrDefault(filter + "Value." + n, ""));
-            }
+            List<String> values = Gateway.members(form, filter + "Value");
             found = found.stream()
                     .filter(it -> values
                             .contains(name.startsWith("tag:") ? it.tags().get(name.substring(4)) : "running"))

@@ -8,7 +8,6 @@ import software.amazon.awssdk.services.sfn.model.ExecutionStatus;
 import software.amazon.awssdk.services.sfn.model.HistoryEvent;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,7 +41,7 @@ final class Executions {
 
     private void follow(String region, String arn) throws InterruptedException {
         String name = arn.substring(arn.lastIndexOf(':') + 1);
-        events.accept(new AwsEvent.ExecutionChanged(Instant.now(), name, "RUNNING"));
+        events.accept(new AwsEvent.ExecutionChanged(name, "RUNNING"));
         int seen = 0;
         SfnClient client = aws.states(region);
         while (!Thread.currentThread().isInterrupted()) {
@@ -52,14 +51,13 @@ final class Executions {
                         .events();
                 for (HistoryEvent event : history.subList(seen, history.size())) {
                     if (event.stateEnteredEventDetails() != null) {
-                        events.accept(new AwsEvent.StateEntered(event.timestamp(), name,
-                                event.stateEnteredEventDetails().name()));
+                        events.accept(new AwsEvent.StateEntered(name, event.stateEnteredEventDetails().name()));
                     }
                 }
                 seen = history.size();
                 if (status != ExecutionStatus.RUNNING) {
                     count(region, arn, status);
-                    events.accept(new AwsEvent.ExecutionChanged(Instant.now(), name, status.toString()));
+                    events.accept(new AwsEvent.ExecutionChanged(name, status.toString()));
                     return;
                 }
             } catch (SdkException _) {

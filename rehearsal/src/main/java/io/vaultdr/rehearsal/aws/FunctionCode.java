@@ -22,24 +22,21 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
@@ -139,20 +136,15 @@ final class FunctionCode {
         }
     }
 
-    /** A hash of everything on which an archive depends: the zip, the companions and the JVM. */
+    /** A checksum of everything on which an archive depends: the zip, the companions and the JVM. */
     private static String key(Path zip) throws IOException {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(Files.readAllBytes(zip));
-            for (Class<?> type : COMPANIONS) {
-                digest.update(bytes(type));
-            }
-            digest.update((System.getProperty("java.home") + System.getProperty("java.vm.version"))
-                    .getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest.digest(), 0, 8);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
+        CRC32 checksum = new CRC32();
+        checksum.update(Files.readAllBytes(zip));
+        for (Class<?> type : COMPANIONS) {
+            checksum.update(bytes(type));
         }
+        checksum.update((System.getProperty("java.home") + Runtime.version()).getBytes(StandardCharsets.UTF_8));
+        return Long.toHexString(checksum.getValue());
     }
 
     private static String classPath(Path code) throws IOException {
@@ -197,7 +189,7 @@ final class FunctionCode {
             builder.environment().putAll(trained.environment());
             builder.environment().putAll(Sandbox.lambdaEnvironment(trained, "training", aws.endpoint()));
             Process process = training.start(builder);
-            if (!process.waitFor(TRAINING.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!process.waitFor(TRAINING)) {
                 process.destroyForcibly();
             } else if (process.exitValue() == 0 && Files.exists(half)) {
                 Files.move(half, archive, StandardCopyOption.ATOMIC_MOVE);

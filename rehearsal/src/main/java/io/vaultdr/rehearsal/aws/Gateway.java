@@ -119,11 +119,11 @@ final class Gateway implements AutoCloseable {
     Gateway(Account account) {
         this.account = account;
         try {
-            server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 256);
+            server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 256, "/",
+                    this::handle);
         } catch (IOException e) {
             throw new IllegalStateException("can't listen on 127.0.0.1", e);
         }
-        server.createContext("/", this::handle);
         server.setExecutor(threads);
         server.start();
     }
@@ -402,11 +402,11 @@ final class Gateway implements AutoCloseable {
         return query;
     }
 
-    /** The list {@code name.member.1}, {@code name.member.2} and so on of a form. */
+    /** The list {@code name.1}, {@code name.2} and so on of a form. */
     static List<String> members(Map<String, String> form, String name) {
         List<String> members = new ArrayList<>();
-        for (int i = 1; form.containsKey(name + ".member." + i); i++) {
-            members.add(form.getOrDefault(name + ".member." + i, ""));
+        for (int i = 1; form.containsKey(name + "." + i); i++) {
+            members.add(form.getOrDefault(name + "." + i, ""));
         }
         return members;
     }

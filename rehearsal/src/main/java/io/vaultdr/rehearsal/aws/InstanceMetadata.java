@@ -42,11 +42,10 @@ public final class InstanceMetadata implements AutoCloseable {
         this.instance = instance;
         this.tags = tags;
         try {
-            server = HttpServer.create(new InetSocketAddress(instance.address(), PORT), 16);
+            server = HttpServer.create(new InetSocketAddress(instance.address(), PORT), 16, "/latest/", this::answer);
         } catch (IOException e) {
             throw new UncheckedIOException("the metadata service of " + instance.id(), e);
         }
-        server.createContext("/latest/", this::answer);
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
         server.start();
     }

@@ -101,7 +101,7 @@ final class LambdaHost implements AutoCloseable {
             sandbox.close();
             throw new Refused(503, "ServiceUnavailable", function.region() + " is lost");
         }
-        setup.events.accept(new AwsEvent.FunctionStarted(Instant.now(), function.region(), function.name()));
+        setup.events.accept(new AwsEvent.FunctionStarted(function.region(), function.name()));
         String arn = function.arn() + (qualifier.isEmpty() ? "" : ":" + qualifier);
         Optional<Duration> cold = sandbox.coldStart();
         Result answer = sandbox.invoke(UUID.randomUUID().toString(), arn, payload);

@@ -14,7 +14,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -156,7 +155,7 @@ final class LoadBalancer implements AutoCloseable {
         target.answersInARow = 0;
         target.healthy = good;
         if (changed) {
-            events.accept(new AwsEvent.TargetChanged(Instant.now(), spec.name, target.instance.id(), good));
+            events.accept(new AwsEvent.TargetChanged(spec.name, target.instance.id(), good));
         }
         if (changed && !good) {
             target.connections.forEach(Relay::reset);

@@ -67,7 +67,7 @@ final class Metrics {
             }
             Instant at = Optional.ofNullable(form.get(prefix + "Timestamp")).map(Instant::parse).orElse(now);
             Id id = new Id(region, namespace, form.getOrDefault(prefix + "MetricName", ""), Map.copyOf(dimensions));
-            List<String> values = new ArrayList<>(Gateway.members(form, prefix + "Values"));
+            List<String> values = new ArrayList<>(Gateway.members(form, prefix + "Values.member"));
             Optional.ofNullable(form.get(prefix + "Value")).ifPresent(values::add);
             values.forEach(value -> points.add(new Datapoint(id, at, Double.parseDouble(value))));
         }

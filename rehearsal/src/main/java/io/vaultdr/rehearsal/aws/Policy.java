@@ -4,8 +4,8 @@ import static io.vaultdr.rehearsal.aws.Trees.texts;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import java.math.BigInteger;
-import java.net.InetAddress;
+import io.vaultdr.model.Cidr;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -118,28 +118,16 @@ record Policy(List<Policy.Statement> statements) {
             case "Bool" -> condition.values.stream().anyMatch(v -> v.equalsIgnoreCase(value));
             case "NumericLessThan" ->
                 condition.values.stream().anyMatch(v -> Double.parseDouble(value) < Double.parseDouble(v));
-            case "IpAddress" -> condition.values.stream().anyMatch(v -> inRange(v, value));
+            case "IpAddress" ->
+                condition.values.stream().flatMap(v -> Cidr.parse(v).stream()).anyMatch(range -> range.contains(value));
             default -> condition.values.contains(value);
         };
     }
 
     private static boolean like(String pattern, String value) {
-        StringBuilder regex = new StringBuilder();
-        for (int i = 0; i < pattern.length(); i++) {
-            char c = pattern.charAt(i);
-            regex.append(c == '*' ? ".*" : c == '?' ? "." : Pattern.quote(String.valueOf(c)));
-        }
-        return Pattern.compile(regex.toString(), Pattern.DOTALL).matcher(value).matches();
-    }
-
-    private static boolean inRange(String range, String address) {
-        String[] parts = range.split("/", -1);
-        byte[] net = InetAddress.ofLiteral(parts[0]).getAddress();
-        byte[] host = InetAddress.ofLiteral(address).getAddress();
-        int bits = parts.length > 1 ? Integer.parseInt(parts[1]) : net.length * 8;
-        int hostBits = net.length * 8 - bits;
-        return net.length == host.length
-                && new BigInteger(1, net).shiftRight(hostBits).equals(new BigInteger(1, host).shiftRight(hostBits));
+        // A wildcard ends the quotation, and begins the next one.
+        String regex = Pattern.quote(pattern).replace("*", "\\E.*\\Q").replace("?", "\\E.\\Q");
+        return Pattern.compile(regex, Pattern.DOTALL).matcher(value).matches();
     }
 
     private static String lower(String text) {

@@ -11,7 +11,6 @@ import io.vaultdr.rehearsal.aws.Machines.CommandResult;
 import io.vaultdr.runtime.Json;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -84,7 +83,7 @@ final class RunCommand {
             Thread.ofVirtual().start(() -> {
                 CommandResult result = run(instance, content);
                 runs.put(instance, Optional.of(result));
-                events.accept(new AwsEvent.CommandRun(Instant.now(), document, instance, result.exitCode()));
+                events.accept(new AwsEvent.CommandRun(document, instance, result.exitCode()));
             });
         }
         ObjectNode answer = Json.MAPPER.createObjectNode();

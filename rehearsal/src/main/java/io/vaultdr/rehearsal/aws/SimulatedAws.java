@@ -25,7 +25,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -203,8 +202,7 @@ public final class SimulatedAws implements AutoCloseable {
 
         @Override
         public void changed(Instance instance, String state) {
-            happened(new AwsEvent.InstanceChanged(Instant.now(), instance.group(), instance.id(), instance.zone(),
-                    state));
+            happened(new AwsEvent.InstanceChanged(Instant.now(), instance.id(), instance.zone(), state));
         }
 
         @Override
@@ -221,7 +219,7 @@ public final class SimulatedAws implements AutoCloseable {
 
         @Override
         public void refreshed(String region, String group, String refresh, String what) {
-            happened(new AwsEvent.RefreshChanged(Instant.now(), group, what));
+            happened(new AwsEvent.RefreshChanged(group, what));
             emit(region, EventRules.ofRefresh(region, group, refresh, what, Instant.now()));
         }
     }
@@ -328,10 +326,6 @@ public final class SimulatedAws implements AutoCloseable {
     /** What the shorter slot changed in the templates, a sentence each; empty with the real one. */
     public List<String> changedByFast() {
         return fastMode.changes();
-    }
-
-    public Collection<FunctionSpec> functions() {
-        return deployed().all.functions().values();
     }
 
     /**
@@ -590,7 +584,7 @@ public final class SimulatedAws implements AutoCloseable {
 
     private void deny(String caller, String action, String resource) {
         denied.add(caller + " may not " + action + " on " + resource);
-        happened(new AwsEvent.CallDenied(Instant.now(), caller, action, resource));
+        happened(new AwsEvent.CallDenied(caller, action, resource));
     }
 
     /** An event that failed for good goes to a queue, whose length is a metric. */
@@ -606,7 +600,7 @@ public final class SimulatedAws implements AutoCloseable {
         Metrics.ofLine(function.region(), line).forEach(metrics::add);
         for (String level : List.of("WARN", "ERROR")) {
             if (line.startsWith("{") && line.contains("\"" + level + "\"")) {
-                happened(new AwsEvent.Logged(Instant.now(), function.name(), level, line));
+                happened(new AwsEvent.Logged(function.name(), level, line));
             }
         }
     }

@@ -44,8 +44,7 @@ record BreakGlass(VaultApi api) {
             throw new IllegalStateException("the recovery keys make no root token: " + last.path("progress"));
         }
         // The token is encoded with the one-time password.
-        String encoded = last.path("encoded_token").asText();
-        byte[] token = Base64.getDecoder().decode(encoded + "=".repeat((4 - encoded.length() % 4) % 4));
+        byte[] token = Base64.getDecoder().decode(last.path("encoded_token").asText());
         byte[] password = begun.path("otp").asText().getBytes(StandardCharsets.US_ASCII);
         for (int i = 0; i < token.length; i++) {
             token[i] ^= password[i];

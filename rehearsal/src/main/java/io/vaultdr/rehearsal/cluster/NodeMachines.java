@@ -37,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -274,7 +273,7 @@ public final class NodeMachines implements Machines, AutoCloseable {
             if (running != null) {
                 running.destroy();
                 try {
-                    if (!running.waitFor(STOPPING.toSeconds(), TimeUnit.SECONDS)) {
+                    if (!running.waitFor(STOPPING)) {
                         running.destroyForcibly();
                     }
                 } catch (InterruptedException e) {

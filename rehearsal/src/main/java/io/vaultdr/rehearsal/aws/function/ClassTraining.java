@@ -4,7 +4,6 @@ import com.amazonaws.services.lambda.runtime.Context;
 import com.amazonaws.services.lambda.runtime.RequestHandler;
 import com.amazonaws.services.lambda.runtime.events.ScheduledEvent;
 import com.amazonaws.services.lambda.runtime.serialization.events.LambdaEventSerializers;
-import com.fasterxml.jackson.core.JsonProcessingException;
 
 import io.vaultdr.aws.AwsClients;
 import io.vaultdr.handler.CloseIncidentHandler;
@@ -69,7 +68,7 @@ public final class ClassTraining {
     }
 
     /** Takes no arguments; ends with an error if a class can't be read. */
-    public static void main(String[] arguments) throws IOException {
+    public static void main(String[] arguments) throws Exception {
         for (String jar : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
             load(new File(jar));
         }
@@ -153,30 +152,21 @@ public final class ClassTraining {
     }
 
     /** Loads what a TLS connection needs before the server answers. */
-    private static void connect() {
+    private static void connect() throws IOException, NoSuchAlgorithmException, InterruptedException {
         try (HttpClient http = HttpClient.newHttpClient()) {
             SSLEngine hello = SSLContext.getDefault().createSSLEngine();
             hello.setUseClientMode(true);
             hello.wrap(ByteBuffer.allocate(0), ByteBuffer.allocate(hello.getSession().getPacketBufferSize()));
             http.send(HttpRequest.newBuilder(URI.create(System.getenv("AWS_ENDPOINT_URL"))).build(),
                     HttpResponse.BodyHandlers.ofString());
-        } catch (IOException | NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 
     /** Writes a log line, a metric and JSON. */
-    private static void write() {
+    private static void write() throws IOException {
         var measure = VaultMetrics.Measure.count("Trained", 1);
         LoggerFactory.getLogger(ClassTraining.class).info("{}", measure);
         VaultMetrics.embedded(new VaultId("training")).publish(List.of(measure));
-        try {
-            String json = Json.MAPPER.writeValueAsString(Map.of("measure", measure));
-            Json.MAPPER.treeToValue(Json.MAPPER.readTree(json), Map.class);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
-        }
+        Json.MAPPER.treeToValue(Json.MAPPER.readTree(Json.text(Map.of("measure", measure))), Map.class);
     }
 }
