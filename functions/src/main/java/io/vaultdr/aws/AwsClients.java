@@ -59,7 +59,6 @@ public final class AwsClients {
         return new AwsClients(EnvironmentVariableCredentialsProvider.create());
     }
 
-    /** The credentials. */
     AwsCredentials credentials() {
         return credentials.resolveCredentials();
     }
@@ -74,7 +73,6 @@ public final class AwsClients {
         return Http.CLIENT;
     }
 
-    /** Amazon S3 in {@code region}. */
     public S3Client s3(String region) {
         return client(S3Client.class, region,
                 at -> configure(S3Client.builder(), at, ClientOverrideConfiguration.builder()).build());
@@ -95,42 +93,34 @@ public final class AwsClients {
                 _ -> configure(S3Client.builder(), bucket.region(), override).build());
     }
 
-    /** DynamoDB in {@code region}. */
     public DynamoDbClient dynamoDb(String region) {
         return client(DynamoDbClient.class, region, at -> bounded(DynamoDbClient.builder(), at).build());
     }
 
-    /** CloudWatch in {@code region}. */
     public CloudWatchClient cloudWatch(String region) {
         return client(CloudWatchClient.class, region, at -> bounded(CloudWatchClient.builder(), at).build());
     }
 
-    /** Auto Scaling in {@code region}. */
     public AutoScalingClient autoScaling(String region) {
         return client(AutoScalingClient.class, region, at -> bounded(AutoScalingClient.builder(), at).build());
     }
 
-    /** Systems Manager in {@code region}. */
     public SsmClient ssm(String region) {
         return client(SsmClient.class, region, at -> bounded(SsmClient.builder(), at).build());
     }
 
-    /** Secrets Manager in {@code region}. */
     public SecretsManagerClient secretsManager(String region) {
         return client(SecretsManagerClient.class, region, at -> bounded(SecretsManagerClient.builder(), at).build());
     }
 
-    /** Step Functions in {@code region}. */
     public SfnClient stepFunctions(String region) {
         return client(SfnClient.class, region, at -> bounded(SfnClient.builder(), at).build());
     }
 
-    /** SNS in {@code region}. */
     public SnsClient sns(String region) {
         return client(SnsClient.class, region, at -> bounded(SnsClient.builder(), at).build());
     }
 
-    /** KMS in {@code region}. */
     public KmsClient kms(String region) {
         return client(KmsClient.class, region, at -> bounded(KmsClient.builder(), at).build());
     }

@@ -25,7 +25,7 @@ public record KmsSealKeys(KmsClient kms) implements SealKeys {
         } catch (NotFoundException e) {
             return State.MISSING;
         } catch (SdkException e) {
-            LOG.warn("KMS key {} can't be described: {}", key, AwsFailures.seen(e));
+            LOG.warn("KMS key {} can't be described: {}", key, AwsCalls.seen(e));
             return State.UNREACHABLE;
         }
     }

@@ -240,7 +240,7 @@ public final class S3Bucket implements SnapshotStore {
             } catch (SdkException e) {
                 // If an earlier call succeeded and its answer was lost, the upload is gone and the object is there.
                 if (!exists()) {
-                    throw AwsFailures.of("complete " + name(key), e, true, AGAIN);
+                    throw AwsCalls.failure("complete " + name(key), e, true, AGAIN);
                 }
                 if (e instanceof SdkServiceException refused && refused.statusCode() == PRECONDITION_FAILED) {
                     // Another upload had completed the object. The parts of this one would cost money.

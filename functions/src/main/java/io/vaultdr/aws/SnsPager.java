@@ -20,7 +20,7 @@ public record SnsPager(SnsClient sns, String topicArn) implements Pager {
                     .subject(subject.substring(0, Math.min(SUBJECT, subject.length())))
                     .message(page.text() + "\n\nRunbook: " + Runbook.of(page.runbook()) + "\n"));
         } catch (SdkException e) {
-            throw new Failure.OutcomeUnknown("page through " + topicArn, AwsFailures.seen(e),
+            throw new Failure.OutcomeUnknown("page through " + topicArn, AwsCalls.seen(e),
                     "It will be sent again, so it may arrive twice.", e);
         }
     }

@@ -40,7 +40,7 @@ public record StepFunctionsExecutions(SfnClient sfn, String stateMachineArn, Vau
         } catch (ExecutionAlreadyExistsException e) {
             return stateMachineArn.replace(":stateMachine:", ":execution:") + ":" + name;
         } catch (SdkException e) {
-            throw AwsFailures.of("start execution " + name, e, true,
+            throw AwsCalls.failure("start execution " + name, e, true,
                     "It can be repeated: one name starts one execution.");
         }
     }
@@ -59,7 +59,7 @@ public record StepFunctionsExecutions(SfnClient sfn, String stateMachineArn, Vau
         } catch (TaskTimedOutException | TaskDoesNotExistException | InvalidTokenException e) {
             return false;
         } catch (SdkException e) {
-            throw AwsFailures.of("continue the waiting execution", e, true,
+            throw AwsCalls.failure("continue the waiting execution", e, true,
                     "The answer is in the ledger. Give it again to continue the execution.");
         }
     }

@@ -1,7 +1,5 @@
 package io.vaultdr.aws;
 
-import io.vaultdr.runtime.PreparedSockets;
-
 import software.amazon.awssdk.http.AbortableInputStream;
 import software.amazon.awssdk.http.ContentStreamProvider;
 import software.amazon.awssdk.http.ExecutableHttpRequest;
@@ -16,7 +14,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.ProtocolException;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,20 +78,6 @@ final class UploadHttpClient implements SdkHttpClient {
         others.close();
     }
 
-    /**
-     * Sockets that {@link Upload#abort} can close at once. Without SO_LINGER, closing waits for the current write. If
-     * the connection is dead, TCP ends that write after a quarter of an hour.
-     */
-    private static SSLSocketFactory closedAtOnce(SSLSocketFactory sockets) {
-        return new PreparedSockets(sockets, socket -> socket.setSoLinger(true, 0)) {
-            /** {@code HttpsURLConnection} connects a plain socket, and then has this factory put TLS on top. */
-            @Override
-            public Socket createSocket() {
-                return new BatchingSocket();
-            }
-        };
-    }
-
     private final class Upload implements ExecutableHttpRequest {
         private final SdkHttpRequest request;
         private final ContentStreamProvider body;
@@ -141,8 +124,7 @@ final class UploadHttpClient implements SdkHttpClient {
         private HttpURLConnection open() throws IOException {
             var http = (HttpURLConnection) request.getUri().toURL().openConnection();
             if (http instanceof HttpsURLConnection https) {
-                https.setSSLSocketFactory(
-                        sockets.computeIfAbsent(https.getSSLSocketFactory(), UploadHttpClient::closedAtOnce));
+                https.setSSLSocketFactory(sockets.computeIfAbsent(https.getSSLSocketFactory(), UploadSockets::new));
             }
             http.setConnectTimeout((int) connect.toMillis());
             http.setReadTimeout((int) read.toMillis());

@@ -6,8 +6,6 @@ import io.vaultdr.runtime.Deadline;
 import io.vaultdr.runtime.Parallel;
 import io.vaultdr.runtime.RetentionSettings;
 import io.vaultdr.runtime.VaultSettings;
-import io.vaultdr.snapshot.Archive;
-import io.vaultdr.snapshot.Archive.Sound;
 import io.vaultdr.snapshot.Manifest;
 import io.vaultdr.snapshot.Proof;
 import io.vaultdr.snapshot.Proofs;
@@ -193,16 +191,14 @@ public record MissingCopies(List<? extends SnapshotStore> stores, List<? extends
             return Optional.of("its manifest is gone");
         }
         Manifest manifest = found.get();
-        try (Transfer transfer = Transfer.into(List.of(missing.to()), manifest.archiveKey(), scratch, deadline)) {
-            return switch (transfer.receive(() -> missing.from().open(manifest))) {
-                case Archive.Bad bad -> Optional.of(
-                        "it is damaged there (%s at byte %d: %s)".formatted(bad.reason(), bad.offset(), bad.detail()));
-                case Sound sound when !sound.sha256().equals(manifest.sha256()) ->
-                    Optional.of("its hash isn't the manifest's");
-                case Sound sound -> transfer.commit(manifest).getFirst() instanceof Result.Failed(String why)
-                        ? Optional.of(why)
-                        : Optional.empty();
-            };
+        try (Transfer transfer = new Transfer(List.of(missing.to()), manifest.archiveKey(), scratch, deadline)) {
+            Optional<String> damage = transfer.receive(() -> missing.from().open(manifest)).damage(manifest);
+            if (damage.isPresent()) {
+                return Optional.of("it is damaged there (" + damage.get() + ")");
+            }
+            return transfer.commit(manifest).getFirst() instanceof Result.Failed(String why)
+                    ? Optional.of(why)
+                    : Optional.empty();
         }
     }
 }

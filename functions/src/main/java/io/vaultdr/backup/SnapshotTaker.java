@@ -7,6 +7,7 @@ import io.vaultdr.model.Side;
 import io.vaultdr.runtime.Deadline;
 import io.vaultdr.runtime.NativeCryptography;
 import io.vaultdr.runtime.Parallel;
+import io.vaultdr.runtime.Sleep;
 import io.vaultdr.runtime.VaultSettings;
 import io.vaultdr.snapshot.Archive;
 import io.vaultdr.snapshot.Archive.Bad;
@@ -50,8 +51,18 @@ import java.util.function.Supplier;
  *
  * If the server fails, the snapshot is taken again while there is time. If a bucket fails, only its copy is missing,
  * and {@link MissingCopies} makes it later.
+ *
+ * @param login logs in to a node with the intent {@code snapshot}
+ * @param versions the current version of each login; the snapshot contains these logins
+ * @param standby the configuration of a DR node, if it is known
+ * @param stores every bucket, home's first
+ * @param scratch a directory with room for the archive
+ * @param nonces a new one each time, of letters and digits
  */
-public final class SnapshotTaker {
+public record SnapshotTaker(VaultSettings vault, Side side, LeaderFinder finder,
+        Function<VaultClient, Login.Session> login, Supplier<Map<String, String>> versions,
+        Supplier<Optional<NodeConfiguration>> standby, List<? extends SnapshotStore> stores, Path scratch, Clock clock,
+        Supplier<String> nonces) {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
 
     /** The pauses between them add up to fifteen seconds, enough for two elections. */
@@ -66,43 +77,6 @@ public final class SnapshotTaker {
 
     /** Lambda ends a function after 15 minutes, so no run still uses an upload this old. */
     private static final Duration ABANDONED = Duration.ofMinutes(20);
-
-    private final VaultSettings vault;
-    private final Side side;
-    private final LeaderFinder finder;
-    private final Function<VaultClient, Login.Session> login;
-    private final Supplier<Map<String, String>> versions;
-    private final Supplier<Optional<NodeConfiguration>> standby;
-    private final List<? extends SnapshotStore> stores;
-    private final Path scratch;
-    private final Clock clock;
-    private final Supplier<String> nonces;
-
-    /**
-     * Takes snapshots of one side of a vault.
-     *
-     * @param login logs in to a node with the intent {@code snapshot}
-     * @param versions the current version of each login; the snapshot contains these logins
-     * @param standby the configuration of a DR node, if it is known
-     * @param stores every bucket, home's first
-     * @param scratch a directory with room for the archive
-     * @param nonces a new one each time, of letters and digits
-     */
-    public SnapshotTaker(VaultSettings vault, Side side, LeaderFinder finder,
-            Function<VaultClient, Login.Session> login, Supplier<Map<String, String>> versions,
-            Supplier<Optional<NodeConfiguration>> standby, List<? extends SnapshotStore> stores, Path scratch,
-            Clock clock, Supplier<String> nonces) {
-        this.vault = vault;
-        this.side = side;
-        this.finder = finder;
-        this.login = login;
-        this.versions = versions;
-        this.standby = standby;
-        this.stores = stores;
-        this.scratch = scratch;
-        this.clock = clock;
-        this.nonces = nonces;
-    }
 
     /** The result of a run. */
     public sealed interface Taken {
@@ -144,7 +118,7 @@ public final class SnapshotTaker {
                     throw e;
                 }
                 LOG.warn("The snapshot is tried again: {}", e.getMessage());
-                pause(PAUSE.multipliedBy(1L << (attempt - 1)));
+                Sleep.on(clock).accept(clock.instant().plus(PAUSE.multipliedBy(1L << (attempt - 1))));
             }
         }
     }
@@ -190,7 +164,7 @@ public final class SnapshotTaker {
             Canary.write(node, session.token(), nonce, clock.instant());
             VaultClient.Leader before = leading(node);
             Instant takenAt = clock.instant();
-            try (Transfer transfer = Transfer.into(stores, Manifest.archiveKey(id, nonce), scratch, deadline)) {
+            try (Transfer transfer = new Transfer(stores, Manifest.archiveKey(id, nonce), scratch, deadline)) {
                 Archive archive = transfer
                         .receive(() -> node.snapshot(session.token(), deadline.within(FIRST_BYTE).left(), STALL));
                 Sound sound = sound(archive, node);
@@ -288,13 +262,5 @@ public final class SnapshotTaker {
         throw new Failure.Retryable("take snapshot " + manifest.id(),
                 "no bucket took it (" + String.join("; ", degraded) + ")",
                 "Nothing of it is kept; look at the buckets");
-    }
-
-    private static void pause(Duration time) {
-        try {
-            Thread.sleep(time);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

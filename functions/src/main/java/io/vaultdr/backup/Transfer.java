@@ -63,22 +63,18 @@ final class Transfer implements AutoCloseable {
         record Failed(String why) implements Result {}
     }
 
-    private Transfer(List<? extends Uploads> buckets, String key, Spool spool, Deadline deadline) {
-        this.buckets = buckets;
-        this.key = key;
-        this.spool = spool;
-        this.deadline = deadline;
-    }
-
     /**
      * Prepares an upload into {@code buckets} under {@code key}.
      *
      * @param directory for the file
      * @throws Failure.Retryable if no file can be made there
      */
-    static Transfer into(List<? extends Uploads> buckets, String key, Path directory, Deadline deadline) {
+    Transfer(List<? extends Uploads> buckets, String key, Path directory, Deadline deadline) {
+        this.buckets = buckets;
+        this.key = key;
         // The check is a reader too.
-        return new Transfer(buckets, key, Spool.in(directory, buckets.size() + 1, deadline), deadline);
+        this.spool = Spool.in(directory, buckets.size() + 1, deadline);
+        this.deadline = deadline;
     }
 
     /**

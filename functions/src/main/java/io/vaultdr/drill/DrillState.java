@@ -60,13 +60,6 @@ public record DrillState(Optional<String> requestedBy, Optional<String> snapshot
     /** An error of the state machine. Its cause is the function's answer as JSON. */
     public record Caught(@JsonProperty("Error") String error, @JsonProperty("Cause") Optional<String> cause) {}
 
-    /** The first state. */
-    public static DrillState asked(String by) {
-        return new DrillState(Optional.of(by), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(),
-                Optional.empty(), Optional.empty(), Optional.empty(), false, false, Optional.empty(), List.of(),
-                Optional.empty());
-    }
-
     /** A value that an earlier phase has put into {@code field}. */
     static <T> T required(Optional<T> value, String field) {
         return value.orElseThrow(() -> new Failure.Terminal("continue the drill", "its state has no " + field,

@@ -131,7 +131,6 @@ public record Evaluation(VaultSettings vault, Ledger ledger, EvidenceLog log, Ex
     private boolean act(Situation situation, Judgement judgement) {
         switch (situation.state().phase()) {
             case Phase.Changing(Epoch epoch, _) -> carryOn(situation, epoch);
-            case Phase.Diverged _ -> {}
             case Phase.Settled _ -> {
                 rememberThatHomeServes(situation, judgement);
                 Optional<Approval> approval = switch (judgement.verdict()) {

@@ -78,7 +78,6 @@ public enum Gate {
                 case VaultState.Phase.Settled _ -> false;
                 case VaultState.Phase.Changing(var incident, _) ->
                     situation.judged().stream().noneMatch(incident::equals);
-                case VaultState.Phase.Diverged _ -> true;
             };
             case NOT_AT_HOME -> state.serving() != Side.HOME;
             case COOLING_DOWN -> state.since().plus(limits.coolDown()).isAfter(now);

@@ -91,19 +91,13 @@ public record VaultState(VaultId vault, Epoch epoch, Side serving, Instant since
 
     /** Whether an incident is open. */
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "kind")
-    @JsonSubTypes({
-            @JsonSubTypes.Type(Phase.Settled.class),
-            @JsonSubTypes.Type(Phase.Changing.class),
-            @JsonSubTypes.Type(Phase.Diverged.class)})
+    @JsonSubTypes({@JsonSubTypes.Type(Phase.Settled.class), @JsonSubTypes.Type(Phase.Changing.class)})
     public sealed interface Phase {
         /** No incident is open. */
         record Settled() implements Phase {}
 
         /** An incident is open. */
         record Changing(Epoch incident, StepName step) implements Phase {}
-
-        /** Clients may have written to both sides. A person has to decide. */
-        record Diverged(String seen) implements Phase {}
     }
 
     /**

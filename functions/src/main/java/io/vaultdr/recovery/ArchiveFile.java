@@ -76,12 +76,7 @@ public final class ArchiveFile {
 
     private static Optional<String> wrong(Manifest snapshot, Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return switch (Archive.check(in)) {
-                case Archive.Bad bad -> Optional.of(bad.reason() + " at byte " + bad.offset());
-                case Archive.Sound sound when !sound.sha256().equals(snapshot.sha256()) ->
-                    Optional.of("sha256 " + sound.sha256() + ", the manifest says another");
-                case Archive.Sound _ -> Optional.empty();
-            };
+            return Archive.check(in).damage(snapshot);
         }
     }
 }

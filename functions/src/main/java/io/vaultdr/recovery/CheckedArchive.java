@@ -12,6 +12,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -48,23 +49,16 @@ final class CheckedArchive extends InputStream {
 
     /** What is wrong with it, as a sentence; empty if nothing is, or if the check isn't finished. */
     Optional<String> wrong() {
-        if (!found.isDone() || found.isCompletedExceptionally()) {
-            return Optional.empty();
-        }
-        return switch (found.join()) {
-            case Archive.Bad bad ->
-                Optional.of("%s at byte %d: %s".formatted(bad.reason(), bad.offset(), bad.detail()));
-            case Archive.Sound sound when !sound.sha256().equals(manifest.sha256()) ->
-                Optional.of("its hash isn't the manifest's");
-            case Archive.Sound _ -> Optional.empty();
-        };
+        return checked().flatMap(archive -> archive.damage(manifest));
     }
 
     /** Its hash, after it was read to its end and found sound. */
     Optional<String> sha256() {
-        return found.isDone() && !found.isCompletedExceptionally() && found.join() instanceof Archive.Sound sound
-                ? Optional.of(sound.sha256())
-                : Optional.empty();
+        return checked().filter(Archive.Sound.class::isInstance).map(it -> ((Archive.Sound) it).sha256());
+    }
+
+    private Optional<Archive> checked() {
+        return found.state() == Future.State.SUCCESS ? Optional.of(found.resultNow()) : Optional.empty();
     }
 
     /** Whether the bucket ended the download early. The archive may still be sound. */

@@ -154,7 +154,6 @@ public record VaultSetup(List<String> recover, boolean made, Optional<AwsLogin> 
         return aws.isEmpty() || intent.restored();
     }
 
-    /** The policy of {@code intent}. */
     public Policy policy(Intent intent) {
         return new Policy(intent.role(), purpose(intent), rules(intent));
     }

@@ -9,6 +9,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The result of checking a snapshot's archive: it is sound, or bad for a reason.
@@ -39,6 +40,15 @@ public sealed interface Archive {
      */
     static Archive check(InputStream in, MessageDigest sha256) throws IOException {
         return new ArchiveCheck(in).run(() -> HexFormat.of().formatHex(sha256.digest()));
+    }
+
+    /** What is wrong with it, in words; empty if it is the sound archive that {@code manifest} describes. */
+    default Optional<String> damage(Manifest manifest) {
+        return switch (this) {
+            case Bad bad -> Optional.of("%s at byte %d: %s".formatted(bad.reason(), bad.offset(), bad.detail()));
+            case Sound sound when sound.sha256().equals(manifest.sha256()) -> Optional.empty();
+            case Sound _ -> Optional.of("its hash isn't the manifest's");
+        };
     }
 
     static MessageDigest sha256() {

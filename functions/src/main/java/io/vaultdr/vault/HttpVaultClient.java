@@ -75,10 +75,7 @@ record HttpVaultClient(URI address, HttpClient http, StreamedResponses longAnswe
         }
         boolean serves = body.path("initialized").asBoolean() && !body.path("sealed").asBoolean();
         return new Health(response.statusCode(), meaning(response.statusCode(), serves), text(body, "version"),
-                text(body, "cluster_id"),
-                body.path("server_time_utc").isNumber()
-                        ? Optional.of(Instant.ofEpochSecond(body.get("server_time_utc").asLong()))
-                        : Optional.empty());
+                text(body, "cluster_id"));
     }
 
     /**
@@ -116,8 +113,7 @@ record HttpVaultClient(URI address, HttpClient http, StreamedResponses longAnswe
         Call call = Call.read("sys/leader", null);
         JsonNode body = ask(call);
         return new Leader(body.path("is_self").asBoolean(), text(body, "leader_address").map(it -> uri(call, it)),
-                text(body, "active_time").flatMap(HttpVaultClient::time), number(body, "raft_committed_index"),
-                number(body, "raft_applied_index"));
+                text(body, "active_time").flatMap(HttpVaultClient::time), number(body, "raft_committed_index"));
     }
 
     @Override
@@ -280,14 +276,14 @@ record HttpVaultClient(URI address, HttpClient http, StreamedResponses longAnswe
     }
 
     @Override
-    public Token login(Secret roleId, Secret secretId) {
+    public Secret login(Secret roleId, Secret secretId) {
         Call call = new Call("POST", "auth/" + Login.MOUNT + "/login", Effect.HARMLESS, null,
                 json(Map.of("role_id", roleId.reveal(), "secret_id", secretId.reveal())));
-        return token(call, ask(call));
+        return secret(call, ask(call).path("auth"), "client_token");
     }
 
     @Override
-    public Token loginByAws(String mount, Secret signed) {
+    public Secret loginByAws(String mount, Secret signed) {
         Call call = new Call("POST", "auth/" + mount + "/login", Effect.HARMLESS, null,
                 BodyPublishers.ofString(signed.reveal()));
         HttpResponse<byte[]> response = send(call);
@@ -295,12 +291,7 @@ record HttpVaultClient(URI address, HttpClient http, StreamedResponses longAnswe
             throw AwsRefusal.failure(tried(call), response.statusCode(),
                     new String(response.body(), StandardCharsets.UTF_8));
         }
-        return token(call, accepted(call, response));
-    }
-
-    private Token token(Call call, JsonNode body) {
-        JsonNode auth = body.path("auth");
-        return new Token(secret(call, auth, "client_token"), Duration.ofSeconds(auth.path("lease_duration").asLong()));
+        return secret(call, accepted(call, response).path("auth"), "client_token");
     }
 
     private Secret secret(Call call, JsonNode node, String field) {

@@ -149,7 +149,7 @@ public record Login(SecretsManagerClient secrets, Optional<SignedIdentity> ident
             return to(cluster.login(), node, intent, Optional.empty());
         }
         Secret signed = signer().login(aws.get(), intent.role());
-        return new Session(node, node.loginByAws(aws.get().mount(), signed).value(), Optional.empty());
+        return new Session(node, node.loginByAws(aws.get().mount(), signed), Optional.empty());
     }
 
     private SignedIdentity signer() {
@@ -207,7 +207,7 @@ public record Login(SecretsManagerClient secrets, Optional<SignedIdentity> ident
 
     private Session to(String name, VaultClient node, String version) {
         Credentials read = read(name, version);
-        return new Session(node, node.login(read.role(), read.id()).value(), Optional.of(read.version()));
+        return new Session(node, node.login(read.role(), read.id()), Optional.of(read.version()));
     }
 
     private record Credentials(Secret role, Secret id, String version) {}

@@ -94,14 +94,14 @@ public interface VaultClient {
     }
 
     /** {@code POST auth/vault-dr/login}. */
-    Token login(Secret roleId, Secret secretId);
+    Secret login(Secret roleId, Secret secretId);
 
     /**
      * {@code POST auth/<mount>/login} of an AWS auth method.
      *
      * @param signed the body, with the signed request
      */
-    Token loginByAws(String mount, Secret signed);
+    Secret loginByAws(String mount, Secret signed);
 
     /** {@code POST auth/token/revoke-self}. */
     void revokeSelf(Secret token);
@@ -170,8 +170,7 @@ public interface VaultClient {
      *
      * @param status the HTTP status, whose meanings are in {@link NodeStatus}
      */
-    record Health(int status, NodeStatus meaning, Optional<String> version, Optional<String> clusterId,
-            Optional<Instant> serverTime) {}
+    record Health(int status, NodeStatus meaning, Optional<String> version, Optional<String> clusterId) {}
 
     /** What a status of {@code sys/health} means. */
     enum NodeStatus {
@@ -195,8 +194,7 @@ public interface VaultClient {
      * @param address the leader's API address, empty without one
      * @param activeTime since when this node is the leader; changes on a restart
      */
-    record Leader(boolean self, Optional<URI> address, Optional<Instant> activeTime, OptionalLong committedIndex,
-            OptionalLong appliedIndex) {}
+    record Leader(boolean self, Optional<URI> address, Optional<Instant> activeTime, OptionalLong committedIndex) {}
 
     record RaftServer(String nodeId, String address, boolean leader, boolean voter) {}
 
@@ -212,9 +210,6 @@ public interface VaultClient {
 
     /** What {@code sys/init} gave: keys and root token, which stay in memory. */
     record Initialized(Secret rootToken, List<Secret> recoveryKeys) {}
-
-    /** A token and how long it lives. */
-    record Token(Secret value, Duration timeToLive) {}
 
     record KvVersion(long version, Map<String, String> data) {
         @Override

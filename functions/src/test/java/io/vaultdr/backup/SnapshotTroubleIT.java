@@ -154,7 +154,7 @@ class SnapshotTroubleIT extends TakerCases {
             return streams.get() > 0
                     ? leader
                     : new VaultClient.Leader(leader.self(), leader.address(), leader.activeTime(),
-                            OptionalLong.of(Long.MAX_VALUE), leader.appliedIndex());
+                            OptionalLong.of(Long.MAX_VALUE));
         };
         VaultClients clients = (cluster, node) -> proxy(VaultClient.class, counted.at(cluster, node),
                 Map.of("leader", ahead));

@@ -85,7 +85,7 @@ class StalledUploadIT {
         Uploads dead = new Stalled(client());
         UploadsInMemory healthy = new UploadsInMemory();
         Deadline deadline = new Deadline(CLOCK, CLOCK.instant().plusSeconds(40));
-        try (Transfer transfer = Transfer.into(List.of(dead, healthy), "archives/payments", directory, deadline)) {
+        try (Transfer transfer = new Transfer(List.of(dead, healthy), "archives/payments", directory, deadline)) {
             assertInstanceOf(Archive.Sound.class, transfer.receive(() -> new ByteArrayInputStream(archive)));
 
             List<Result> results = transfer.commit(Snapshots.taken(CLOCK.instant(), Optional.empty(), 1));

@@ -134,7 +134,7 @@ class TransferTest {
     }
 
     private Transfer into(List<? extends Uploads> buckets) {
-        return Transfer.into(buckets, KEY, directory, deadline());
+        return new Transfer(buckets, KEY, directory, deadline());
     }
 
     private static Manifest manifest() {

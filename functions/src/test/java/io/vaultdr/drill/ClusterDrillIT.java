@@ -263,7 +263,7 @@ class ClusterDrillIT {
 
     /** What the chain before leaves: a snapshot that is taken, proven and dry run. */
     private DrillState through() {
-        return DrillState.asked("Ada").invoked(snapshot.id(), RUN.startedAt(), Optional.empty()).done(true);
+        return DrillTest.asked("Ada").invoked(snapshot.id(), RUN.startedAt(), Optional.empty()).done(true);
     }
 
     /** The state as it comes back from the state machine. */

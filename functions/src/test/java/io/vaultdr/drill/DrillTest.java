@@ -76,7 +76,7 @@ class DrillTest {
     @Test
     void takesProvesRunsTheStepsDryAndMeetsItsGoals() {
         Drill drill = drill(VAULT);
-        DrillState state = drill.begin(DrillState.asked("Ada"), RUN);
+        DrillState state = drill.begin(asked("Ada"), RUN);
         assertEquals(List.of("take home 2026-03-01T03:00:00Z"), calls);
         assertEquals(state, drill.look(state, RUN));
 
@@ -178,8 +178,8 @@ class DrillTest {
     @Test
     void beginningTwiceTakesTheSameMinute() {
         Drill drill = drill(VAULT);
-        DrillState first = drill.begin(DrillState.asked("Ada"), RUN);
-        DrillState second = drill.begin(DrillState.asked("Ada"), RUN);
+        DrillState first = drill.begin(asked("Ada"), RUN);
+        DrillState second = drill.begin(asked("Ada"), RUN);
         assertEquals(first.snapshot(), second.snapshot());
         assertEquals(calls.getFirst(), calls.getLast());
         assertEquals(first, drill.begin(first, RUN));
@@ -216,7 +216,7 @@ class DrillTest {
     void withoutAFailoverTheChainIsTakeAndProve() {
         Drill drill = new Drill(proven(), settings(Duration.ofHours(1), Duration.ofMinutes(10)),
                 ports(Optional.empty(), Optional.empty()), measures::addAll, clock());
-        DrillState state = drill.begin(DrillState.asked("schedule"), RUN);
+        DrillState state = drill.begin(asked("schedule"), RUN);
         arrives();
         proves(Verdict.PROVEN);
 
@@ -243,7 +243,7 @@ class DrillTest {
     @Test
     void endsWithASnapshotThatNobodyProves() {
         Drill drill = drill(VAULT);
-        DrillState state = drill.begin(DrillState.asked("Ada"), RUN);
+        DrillState state = drill.begin(asked("Ada"), RUN);
         manifests.put(ID, manifest(ID, START.plusSeconds(1), Stage.BACKUP));
 
         state = drill.look(state, RUN);
@@ -260,7 +260,7 @@ class DrillTest {
 
     private void refused(String why) {
         Drill drill = drill(VAULT);
-        DrillState state = drill.begin(DrillState.asked("Ada"), RUN);
+        DrillState state = drill.begin(asked("Ada"), RUN);
         assertEquals(List.of(), calls);
         assertTrue(state.over());
 
@@ -274,7 +274,7 @@ class DrillTest {
     @Test
     void anIncidentThatOpensStopsIt() {
         Drill drill = drill(VAULT);
-        DrillState state = drill.begin(DrillState.asked("Ada"), RUN);
+        DrillState state = drill.begin(asked("Ada"), RUN);
         arrives();
         incident();
 
@@ -288,14 +288,14 @@ class DrillTest {
     @Test
     void asksTheSideThatServes() {
         ledger.change(s -> s.served(Side.DR, START, new Epoch(1)));
-        drill(VAULT).begin(DrillState.asked("Ada"), RUN);
+        drill(VAULT).begin(asked("Ada"), RUN);
         assertEquals(List.of("take dr 2026-03-01T03:00:00Z"), calls);
     }
 
     @Test
     void saysWhatItWaitedForWhenNoSnapshotArrives() {
         Drill drill = drill(VAULT);
-        DrillState state = drill.begin(DrillState.asked("Ada"), RUN);
+        DrillState state = drill.begin(asked("Ada"), RUN);
         at(Drill.ARRIVAL.toSeconds());
         failed(drill, drill.look(state, RUN),
                 "Waited 30 minutes for manifests/" + ID + ".json to be committed in eu-central-1");
@@ -304,7 +304,7 @@ class DrillTest {
     @Test
     void saysWhatWasSeenWhenNoProofIsMade() {
         Drill drill = drill(VAULT);
-        DrillState state = drill.begin(DrillState.asked("Ada"), RUN);
+        DrillState state = drill.begin(asked("Ada"), RUN);
         arrives();
         proofs.put(ID, proof(ID, Verdict.UNDECIDED));
         state = drill.look(state, RUN);
@@ -317,7 +317,7 @@ class DrillTest {
     @ValueSource(strings = {"REFUTED", "NOT_PROVABLE_HERE"})
     void aSnapshotThatIsNotProvenBreaksTheChain(String verdict) {
         Drill drill = drill(VAULT);
-        DrillState state = drill.begin(DrillState.asked("Ada"), RUN);
+        DrillState state = drill.begin(asked("Ada"), RUN);
         arrives();
         proofs.put(ID, proof(ID, Verdict.valueOf(verdict)));
         failed(drill, drill.look(state, RUN), "is not proven: " + verdict + " (OUT_OF_TIME)");
@@ -439,7 +439,7 @@ class DrillTest {
     }
 
     private DrillState proven(Drill drill) {
-        DrillState state = drill.begin(DrillState.asked("Ada"), RUN);
+        DrillState state = drill.begin(asked("Ada"), RUN);
         arrives();
         proves(Verdict.PROVEN);
         return drill.look(state, RUN);
@@ -450,7 +450,7 @@ class DrillTest {
     }
 
     private DrillState through(Drill drill, String by) {
-        DrillState state = drill.begin(DrillState.asked(by), RUN);
+        DrillState state = drill.begin(asked(by), RUN);
         arrives();
         proves(Verdict.PROVEN);
         state = drill.look(state, RUN);
@@ -661,5 +661,10 @@ class DrillTest {
         } catch (java.security.GeneralSecurityException e) {
             throw new AssertionError(e);
         }
+    }
+
+    /** The first state, as the state machine writes it. */
+    static DrillState asked(String by) {
+        return Json.MAPPER.convertValue(Map.of("requestedBy", by), DrillState.class);
     }
 }

@@ -347,8 +347,6 @@ class JudgementTest {
         assertEquals(List.of(Gate.INCIDENT_OPEN), Gate.applying(open, Stage.AUTOMATIC, LIMITS));
         assertEquals(List.of(), Gate.applying(open.judging(new Epoch(3)), Stage.AUTOMATIC, LIMITS));
         assertEquals(List.of(Gate.INCIDENT_OPEN), Gate.applying(open.judging(new Epoch(2)), Stage.AUTOMATIC, LIMITS));
-        assertEquals(List.of(Gate.INCIDENT_OPEN),
-                Gate.applying(situation(home().withPhase(new Phase.Diverged("both"))), Stage.AUTOMATIC, LIMITS));
         assertEquals(new Phase.Changing(new Epoch(3), StepName.JUDGE), open.state().phase());
         assertTrue(LedgerContract.incident(1).approval() instanceof Approval.Needed);
     }

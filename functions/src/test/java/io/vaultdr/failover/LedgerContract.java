@@ -85,8 +85,7 @@ abstract class LedgerContract {
             ledger.update(new Epoch(1), i -> i.withApproval(approval));
             assertEquals(approval, again().incident(new Epoch(1)).orElseThrow().approval());
         }
-        for (Phase phase : List.of(new Phase.Settled(), new Phase.Changing(new Epoch(1), StepName.GROW),
-                new Phase.Diverged("both"))) {
+        for (Phase phase : List.of(new Phase.Settled(), new Phase.Changing(new Epoch(1), StepName.GROW))) {
             ledger.change(s -> s.withPhase(phase));
             assertEquals(phase, again().state().phase());
         }

@@ -76,7 +76,7 @@ class ReadinessCheckTest {
         Mockito.when(node.address()).thenReturn(URI.create("https://dr:8200"));
         Mockito.when(node.health())
                 .thenReturn(new VaultClient.Health(501, NodeStatus.NOT_INITIALISED, Optional.of(version),
-                        Optional.empty(), Optional.empty()));
+                        Optional.empty()));
         Mockito.when(node.sealStatus())
                 .thenReturn(new SealStatus("static", false, true, Optional.of(version), Optional.empty()));
         Catalog catalog = Mockito.mock(Catalog.class);

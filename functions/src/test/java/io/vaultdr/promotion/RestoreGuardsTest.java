@@ -55,7 +55,7 @@ class RestoreGuardsTest {
         VaultClient node = Mockito.mock(VaultClient.class);
         Mockito.when(node.address()).thenReturn(URI.create("https://n1:8200"));
         Finding active = new Finding.Active(node,
-                new Health(200, NodeStatus.ACTIVE, Optional.of("2.7.2"), Optional.of("c-1"), Optional.empty()));
+                new Health(200, NodeStatus.ACTIVE, Optional.of("2.7.2"), Optional.of("c-1")));
 
         List<String> refusals = RestoreGuards.refusals(snapshot(), "openbao", active, NodeConfiguration.UNKNOWN);
 

@@ -138,8 +138,8 @@ class RotateLoginsIT {
         var cluster = Clusters.of(server.addresses());
         var node = clients().at(cluster, cluster.address());
         try {
-            var token = node.login(Secret.of(json.path("role_id").asText()), Secret.of(json.path("secret_id").asText()))
-                    .value();
+            var token = node.login(Secret.of(json.path("role_id").asText()),
+                    Secret.of(json.path("secret_id").asText()));
             node.revokeSelf(token);
             return true;
         } catch (Failure.Terminal e) {

@@ -66,7 +66,7 @@ class CachedSessionIT {
             String path = "auth/vault-dr/role/" + role;
             String id = at.call("GET", path + "/role-id", null).expect().data().path("role_id").asText();
             String secret = at.call("POST", path + "/secret-id", null).expect().data().path("secret_id").asText();
-            return new Login.Session(node, node.login(Secret.of(id), Secret.of(secret)).value(), Optional.empty());
+            return new Login.Session(node, node.login(Secret.of(id), Secret.of(secret)), Optional.empty());
         }, least);
     }
 

@@ -71,7 +71,6 @@ class HttpVaultClientIT {
         assertEquals(NodeStatus.ACTIVE, health.meaning());
         assertTrue(health.version().orElseThrow().startsWith("2."));
         assertTrue(health.clusterId().isPresent());
-        assertTrue(health.serverTime().isPresent());
     }
 
     @Test
@@ -88,7 +87,6 @@ class HttpVaultClientIT {
         assertTrue(leader.self());
         assertTrue(leader.activeTime().isPresent());
         assertTrue(leader.committedIndex().orElseThrow() > 0);
-        assertTrue(leader.appliedIndex().orElseThrow() > 0);
     }
 
     @Test
@@ -141,13 +139,12 @@ class HttpVaultClientIT {
         String id = cluster.call("POST", "auth/vault-dr/role/tester/secret-id", null).data().path("secret_id").asText();
         VaultClient node = active();
 
-        VaultClient.Token given = node.login(Secret.of(role), Secret.of(id));
-        assertTrue(given.timeToLive().isPositive());
-        assertFalse(given.toString().contains(given.value().reveal()));
-        node.revokeSelf(given.value());
+        Secret given = node.login(Secret.of(role), Secret.of(id));
+        assertFalse(given.toString().contains(given.reveal()));
+        node.revokeSelf(given);
 
-        Failure revoked = assertThrows(Failure.Terminal.class, () -> node.revokeSelf(given.value()));
-        assertFalse(revoked.toString().contains(given.value().reveal()));
+        Failure revoked = assertThrows(Failure.Terminal.class, () -> node.revokeSelf(given));
+        assertFalse(revoked.toString().contains(given.reveal()));
     }
 
     @Test

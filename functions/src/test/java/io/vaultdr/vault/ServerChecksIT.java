@@ -361,7 +361,7 @@ class ServerChecksIT {
     }
 
     private static boolean well(NodeStatus status, Expected expected) {
-        Health health = new Health(599, status, Optional.empty(), Optional.empty(), Optional.empty());
+        Health health = new Health(599, status, Optional.empty(), Optional.empty());
         return ServerChecks.judge(health, "n1", expected).result() == Result.OK;
     }
 

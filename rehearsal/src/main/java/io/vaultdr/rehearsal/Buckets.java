@@ -83,12 +83,7 @@ public final class Buckets {
 
     private Optional<String> problem(String region, Manifest manifest) throws IOException {
         try (InputStream in = s3(region).getObject(it -> it.bucket(name(region)).key(manifest.archiveKey()))) {
-            return switch (Archive.check(in)) {
-                case Archive.Bad bad -> Optional.of(manifest.id() + " in " + region + ": " + bad);
-                case Archive.Sound sound when !sound.sha256().equals(manifest.sha256()) ->
-                    Optional.of(manifest.id() + " in " + region + ": another hash");
-                case Archive.Sound _ -> Optional.empty();
-            };
+            return Archive.check(in).damage(manifest).map(damage -> manifest.id() + " in " + region + ": " + damage);
         } catch (InvalidObjectStateException e) {
             // It is in a Glacier class and can't be read.
             return Optional.empty();
