@@ -19,7 +19,7 @@ final class BatchingSocket extends Socket {
     /** A record holds up to 16,384 bytes (RFC 8446, 5.1); Java leaves a few of them unused. */
     private static final int FULL_RECORD = 16_000;
 
-    private static final int BATCH = 1024 * 1024;
+    private static final int BATCH = 256 * 1024;
 
     private @Nullable BufferedOutputStream batch;
 

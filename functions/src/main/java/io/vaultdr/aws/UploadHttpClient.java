@@ -34,7 +34,7 @@ final class UploadHttpClient implements SdkHttpClient {
     private static final long LARGE = 1024 * 1024;
 
     /** With what TLS adds, a piece fits into one batch of a {@link BatchingSocket}. */
-    private static final int PIECE = 1008 * 1024;
+    private static final int PIECE = 240 * 1024;
     private static final String LENGTH = "Content-Length";
 
     private final SdkHttpClient others;
@@ -61,9 +61,7 @@ final class UploadHttpClient implements SdkHttpClient {
     public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
         long length = request.httpRequest().firstMatchingHeader(LENGTH).map(Long::parseLong).orElse(0L);
         Optional<ContentStreamProvider> body = request.contentStreamProvider();
-        // An archive's last part may be small, and must not hang either.
-        boolean part = request.httpRequest().rawQueryParameters().containsKey("partNumber");
-        return body.isPresent() && (length >= LARGE || part)
+        return body.isPresent() && length >= LARGE
                 ? new Upload(request.httpRequest(), body.get(), length)
                 : others.prepareRequest(request);
     }

@@ -18,15 +18,14 @@ final class UploadSockets extends SSLSocketFactory {
     }
 
     @Override
-    public Socket createSocket() throws IOException {
-        Socket socket = new BatchingSocket();
-        // Otherwise closing waits for the current write. On a dead connection TCP ends that after a quarter of an hour.
-        socket.setSoLinger(true, 0);
-        return socket;
+    public Socket createSocket() {
+        return new BatchingSocket();
     }
 
     @Override
     public Socket createSocket(Socket connected, String host, int port, boolean autoClose) throws IOException {
+        // Otherwise closing waits for the current write. On a dead connection TCP ends that after a quarter of an hour.
+        connected.setSoLinger(true, 0);
         return tls.createSocket(connected, host, port, autoClose);
     }
 

@@ -42,7 +42,7 @@ final class Spool implements AutoCloseable {
     /** The bytes of the parts after the first three. Each call of the SDK costs a new JVM as much as some MiB. */
     static final int LARGE_PART = 4 * PART;
 
-    private static final int BLOCK = 256 * 1024;
+    private static final int BLOCK = 128 * 1024;
 
     private final FileChannel file;
     private final int readers;
@@ -102,6 +102,8 @@ final class Spool implements AutoCloseable {
         } catch (IOException e) {
             throw new Failure.Terminal("write a snapshot to disk", e.toString(),
                     "If the disk is full, raise the function's ephemeral storage (snapshots.largest)", e);
+        } finally {
+            end();
         }
     }
 
@@ -148,8 +150,7 @@ final class Spool implements AutoCloseable {
         notifyAll();
     }
 
-    /** Lets the readers know that no more parts come. */
-    synchronized void end() {
+    private synchronized void end() {
         ended = true;
         notifyAll();
     }

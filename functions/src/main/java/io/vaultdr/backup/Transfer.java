@@ -78,26 +78,24 @@ final class Transfer implements AutoCloseable {
     }
 
     /**
-     * Opens {@code source}, reads it to its end and checks the archive. The uploads begin while the source is opened,
-     * and may still be running afterwards.
+     * Opens {@code source}, reads it to its end and checks the archive. The uploads may still be running afterwards.
      *
      * @throws Failure if the stream can't be opened, breaks off, takes too long, or the disk is full
      */
     Archive receive(Supplier<InputStream> source) {
         MessageDigest sha256 = Archive.sha256();
-        Supplier<Archive> checked = Parallel.begin(Parallel.BUSY, () -> check(sha256));
-        CompletableFuture<Result> before = CompletableFuture.completedFuture(new Result.Failed("it is the first"));
-        for (Uploads bucket : buckets) {
-            CompletableFuture<Result> turn = before;
-            before = CompletableFuture.supplyAsync(() -> upload(bucket, turn), Thread::startVirtualThread);
-            results.add(before);
-        }
+        Supplier<Archive> checked;
         try (InputStream stream = source.get()) {
+            checked = Parallel.begin(() -> check(sha256));
+            CompletableFuture<Result> before = CompletableFuture.completedFuture(new Result.Failed("it is the first"));
+            for (Uploads bucket : buckets) {
+                CompletableFuture<Result> turn = before;
+                before = CompletableFuture.supplyAsync(() -> upload(bucket, turn), Thread::startVirtualThread);
+                results.add(before);
+            }
             spool.fill(new DigestInputStream(stream, sha256));
         } catch (IOException e) {
             throw new Failure.Retryable("close the archive's stream", e.toString(), "It is taken again", e);
-        } finally {
-            spool.end();
         }
         return checked.get();
     }
@@ -179,7 +177,7 @@ final class Transfer implements AutoCloseable {
         AtomicInteger taken = new AtomicInteger();
         AtomicBoolean failed = new AtomicBoolean();
         Map<Integer, Uploads.Part> sent = new ConcurrentSkipListMap<>();
-        Parallel.run(Parallel.BUSY, Collections.nCopies(PARTS_AT_ONCE, upload), it -> {
+        Parallel.run(Collections.nCopies(PARTS_AT_ONCE, upload), it -> {
             try {
                 while (true) {
                     int number = taken.incrementAndGet();

@@ -35,8 +35,7 @@ public final class ProbeHandler extends FunctionHandler {
             Instant until = call.deadline(Duration.ofSeconds(1)).at();
             String claimant = call.sortableId();
             // One vault's table or servers may hang without delaying the others.
-            Parallel.run(Parallel.WAITING, vaults,
-                    it -> probing.computeIfAbsent(it, ProbeHandler::probing).run(claimant, until));
+            Parallel.run(vaults, it -> probing.computeIfAbsent(it, ProbeHandler::probing).run(claimant, until));
             return Map.of();
         }, call -> {
             String name = String.valueOf(call.asked().detail().get("vault"));

@@ -18,7 +18,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -29,17 +28,11 @@ import java.util.function.Supplier;
 public final class Parallel {
     private static final Logger LOG = LoggerFactory.getLogger(Parallel.class);
 
-    /** Threads for work that mostly waits. The methods without a thread factory use them. */
-    public static final ThreadFactory WAITING = Thread.ofVirtual().factory();
-
-    /** Threads for work that mostly computes. A busy virtual thread would keep the others from running. */
-    public static final ThreadFactory BUSY = Thread.ofPlatform().daemon().factory();
-
     private Parallel() {}
 
     /** Does {@code work} for each in parallel, and waits for all. */
-    public static <T> void run(ThreadFactory kind, List<? extends T> all, Consumer<T> work) {
-        each(kind, all, Math.max(1, all.size()), one -> {
+    public static <T> void run(List<? extends T> all, Consumer<T> work) {
+        each(all, one -> {
             work.accept(one);
             return one;
         });
@@ -52,13 +45,9 @@ public final class Parallel {
 
     /** The same on at most {@code width} threads. */
     public static <T, R> List<R> each(List<? extends T> all, int width, Function<T, R> ask) {
-        return each(WAITING, all, width, ask);
-    }
-
-    private static <T, R> List<R> each(ThreadFactory kind, List<? extends T> all, int width, Function<T, R> ask) {
         List<Future<R>> asked = new ArrayList<>();
         List<R> answers = new ArrayList<>();
-        try (ExecutorService threads = Executors.newFixedThreadPool(width, kind)) {
+        try (ExecutorService threads = Executors.newFixedThreadPool(width, Thread.ofVirtual().factory())) {
             for (T one : all) {
                 asked.add(threads.submit(() -> ask.apply(one)));
             }
@@ -86,12 +75,7 @@ public final class Parallel {
      * @return waits for the answer, and throws what asking threw
      */
     public static <T> Supplier<T> begin(Supplier<T> ask) {
-        return begin(WAITING, ask);
-    }
-
-    /** The same on a thread of that kind. */
-    public static <T> Supplier<T> begin(ThreadFactory kind, Supplier<T> ask) {
-        CompletableFuture<T> answer = CompletableFuture.supplyAsync(ask, task -> kind.newThread(task).start());
+        CompletableFuture<T> answer = CompletableFuture.supplyAsync(ask, task -> Thread.ofVirtual().start(task));
         return () -> {
             try {
                 return answer.join();

@@ -11,7 +11,7 @@ import java.util.zip.Inflater;
 
 /** The gzip layer of the check; {@link TarCheck} checks the tar inside it. */
 final class ArchiveCheck {
-    private static final int BUFFER = 256 * 1024;
+    private static final int BUFFER = 128 * 1024;
     private static final int HEADER = 10;
 
     private final InputStream in;

@@ -44,7 +44,7 @@ import javax.net.ssl.SSLSocketFactory;
 @Timeout(30)
 class UploadHttpClientTest {
     /** Whole pieces, and a last TLS record that is long enough to be held back for a batch. */
-    private static final byte[] BODY = new byte[3 * 1008 * 1024 + 16_100];
+    private static final byte[] BODY = new byte[13 * 240 * 1024 + 16_100];
 
     private final SSLSocketFactory usual = HttpsURLConnection.getDefaultSSLSocketFactory();
     private ServerSocket server;
@@ -137,14 +137,8 @@ class UploadHttpClientTest {
 
     @Test
     void smallBodiesAreTheOthers() {
-        assertThrows(UnsupportedOperationException.class, () -> client.prepareRequest(request(100, "")).call());
+        assertThrows(UnsupportedOperationException.class, () -> client.prepareRequest(request(100)).call());
         assertTrue(passedOn);
-    }
-
-    @Test
-    void aSmallLastPartIsNotPassedOn() {
-        client.prepareRequest(request(100));
-        assertFalse(passedOn);
     }
 
     private static String outcome(ExecutableHttpRequest call) {
@@ -156,14 +150,10 @@ class UploadHttpClientTest {
     }
 
     private HttpExecuteRequest request(int length) {
-        return request(length, "?partNumber=1");
-    }
-
-    private HttpExecuteRequest request(int length, String query) {
         return HttpExecuteRequest.builder()
                 .request(SdkHttpRequest.builder()
                         .uri(URI.create((server instanceof SSLServerSocket ? "https" : "http") + "://127.0.0.1:"
-                                + server.getLocalPort() + "/bucket/key" + query))
+                                + server.getLocalPort() + "/bucket/key?partNumber=1"))
                         .method(SdkHttpMethod.PUT)
                         .putHeader("Content-Length", Integer.toString(length))
                         .putHeader("Expect", "100-continue")

@@ -55,7 +55,6 @@ class SpoolTest {
     void keepsEveryPartForASlowReaderAndDoesNotWaitForIt() {
         try (Spool spool = Spool.in(directory, 2, in(60))) {
             spool.fill(numberedParts(spool::release));
-            spool.end();
 
             IntStream.rangeClosed(1, PARTS).forEach(number -> assertHoldsItsNumber(spool, number));
             assertEquals(Optional.empty(), spool.part(PARTS + 1));

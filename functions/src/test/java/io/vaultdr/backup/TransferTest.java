@@ -3,7 +3,6 @@ package io.vaultdr.backup;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -120,17 +119,6 @@ class TransferTest {
         }
         assertArrayEquals(archive, slow.archive());
         assertArrayEquals(archive, dr.archive());
-    }
-
-    @Test
-    void abortsItsUploadsIfTheStreamCannotBeOpened() {
-        Failure refused = new Failure.Terminal("read a snapshot", "status 403", "Log in");
-        try (Transfer transfer = into(List.of(home))) {
-            assertSame(refused, assertThrows(Failure.class, () -> transfer.receive(() -> {
-                throw refused;
-            })));
-        }
-        assertTrue(home.aborted());
     }
 
     private Transfer into(List<? extends Uploads> buckets) {

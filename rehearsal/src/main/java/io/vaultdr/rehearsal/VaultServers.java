@@ -105,7 +105,7 @@ public final class VaultServers implements AutoCloseable {
 
     /** Starts home's servers and initialises the first, which then leads. */
     public void initialiseHome() {
-        Parallel.run(Parallel.WAITING, nodes(Side.HOME), node -> node.server().start());
+        Parallel.run(nodes(Side.HOME), node -> node.server().start());
         rootToken = nodes(Side.HOME).getFirst().server().initialize();
     }
 
