@@ -349,7 +349,7 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- First of all, so that a missing tool is told before anything fails for want of it. -->
+      <!-- First of all, so that a missing tool is named before anything fails without it. -->
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>

@@ -35,8 +35,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Retention's code on as many objects as it is told: real plan, real S3 adapters, and a server that plays two buckets
- * from arithmetic and keeps nothing. Run by run.py; {@code sink SNAPSHOTS} is the server, {@code run} the measurement.
+ * Retention's code on any number of objects: real plan, real S3 adapters, and a server that plays two buckets from
+ * arithmetic and keeps nothing. Run by run.py; {@code sink SNAPSHOTS} is the server, {@code run} the measurement.
  */
 final class RetentionBench {
     private static final VaultId VAULT = new VaultId("payments");

@@ -20,8 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The arrows between packages, as {@code docs/architecture.md} draws them. An arrow that isn't in the table fails here:
- * draw it there, or leave it out.
+ * Which package may use which. A dependency that isn't in the table fails here: add it, or do without it.
  */
 class LayoutTest {
     private static final String ROOT = "io.vaultdr.";

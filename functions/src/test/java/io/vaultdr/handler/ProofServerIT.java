@@ -54,10 +54,10 @@ class ProofServerIT extends ProofCases {
     void aServerThatIsSealedInTheMiddle() throws IOException {
         // What a proof throws away says when the server no longer unseals itself.
         Path log = proving.scratch.resolve("sealed.log");
-        Path told = Files.writeString(proving.scratch.resolve("told"),
+        Path logging = Files.writeString(proving.scratch.resolve("logging"),
                 "#!/bin/sh\nexec %s \"$@\" >%s 2>&1\n".formatted(ServerProgram.used().file(), log));
         RestoreHost host = proving
-                .host(with(proving.artifact("told", told), Optional.empty(), Optional.empty(), 64 << 20), "3008");
+                .host(with(proving.artifact("logging", logging), Optional.empty(), Optional.empty(), 64 << 20), "3008");
         expect(Reason.SERVER_SEALED, proving.prove(snapshot, host, at("read back", () -> seal(log))));
     }
 

@@ -5,7 +5,7 @@ import io.vaultdr.failover.Pager;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes down what people would be told. */
+/** Writes down the pages that people would get. */
 public final class Pages implements Pager {
     private final List<Page> pages = new ArrayList<>();
 

@@ -106,7 +106,7 @@ public record ServerProgram(Path file, Edition edition, String version) {
             throw new IllegalArgumentException(file + ": can't be run (" + e.getMessage() + ")", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while " + file + " told its version", e);
+            throw new IllegalStateException("interrupted while " + file + " printed its version", e);
         }
     }
 

@@ -145,10 +145,10 @@ record Rehearsal<V extends RehearsedVault>(Rehearse.Options options, Scenario<V>
                 .map(at -> at.minus(slots.span(Slots.WINDOW * 5 / 4)))
                 .filter(begun::isBefore)
                 .orElse(begun);
-        Course course = strategy.course(clients, start, end);
-        FailoverTimes times = course.times();
-        EndState state = new EndState(slots.length(), vault.eventAt(), course.failover(), writes, clients.written(),
-                clients.read(), course.pauses(), vault.buckets().problems(),
+        StrategyReport done = strategy.report(clients, start, end);
+        FailoverTimes times = done.times();
+        EndState state = new EndState(slots.length(), vault.eventAt(), done.failover(), writes, clients.written(),
+                clients.read(), done.pauses(), vault.buckets().problems(),
                 pages.stream().map(Report.Page::subject).toList(), vault.failedChecks(),
                 context.aws().callsNotGranted());
         List<String> differences = new ArrayList<>(broken.stream().toList());
@@ -161,27 +161,27 @@ record Rehearsal<V extends RehearsedVault>(Rehearse.Options options, Scenario<V>
                 .ifPresent(marks::add);
         marks.removeIf(mark -> mark.at().isBefore(start));
         marks.sort(Comparator.comparing(Report.Mark::at));
-        List<Report.Span> spans = new ArrayList<>(course.spans());
+        List<Report.Span> spans = new ArrayList<>(done.spans());
         spans.addAll(context.events().spans(start, end));
-        List<Report.Model> models = new ArrayList<>(course.models());
+        List<Report.Model> models = new ArrayList<>(done.models());
         models.addAll(vault.models());
         List<String> findings = incident.map(Incident::findings).orElse(List.of());
         Clients.Seen readers = clients.read();
         long gap = clients.written().longestGap().toMillis();
         return new Report(
-                course.pauses().regions().isEmpty()
+                done.pauses().regions().isEmpty()
                         ? Report.result(times.recovery(), clients.written(), writes)
-                        : Report.result(course.pauses(), writes),
+                        : Report.result(done.pauses(), writes),
                 scenario.name(), scenario.what(), scenario.expected(), differences.isEmpty(), differences,
-                course.strategy(), ServerProgram.used().toString(), slots.window().toMillis() / 1000.0, options.fast(),
-                start, end, vault.eventAt(), course.outcome(), course.diagnosis(), course.gates(), course.verdict(),
+                done.strategy(), ServerProgram.used().toString(), slots.window().toMillis() / 1000.0, options.fast(),
+                start, end, vault.eventAt(), done.outcome(), done.diagnosis(), done.gates(), done.verdict(),
                 findings.stream().filter(it -> it.contains("fence") || it.startsWith("Home still serves")).findFirst(),
                 times.detection().map(Duration::toMillis), times.steps(), times.recovery().map(Duration::toMillis),
                 times.overhead().map(Duration::toMillis), writes.acknowledged(), writes.lost(),
                 incident.map(Incident::predictedLoss), gap, gap, clients.written().errors(),
                 new Report.Readers(readers.clients(), readers.attempts(), readers.errors(),
                         readers.longestGap().toMillis()),
-                course.pauses(), context.aws().notApplied(), state.callsNotGranted(), context.aws().changedByFast(),
+                done.pauses(), context.aws().notApplied(), state.callsNotGranted(), context.aws().changedByFast(),
                 models, findings, vault.applications(), pages, marks, spans,
                 Timeline.writes(clients.attempts(), start, end), console.lines());
     }

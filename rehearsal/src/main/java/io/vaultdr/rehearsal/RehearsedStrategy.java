@@ -30,5 +30,5 @@ public interface RehearsedStrategy {
     Side serving();
 
     /** What happened between two moments. */
-    Course course(Clients clients, Instant start, Instant end);
+    StrategyReport report(Clients clients, Instant start, Instant end);
 }

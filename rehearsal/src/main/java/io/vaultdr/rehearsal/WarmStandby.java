@@ -102,7 +102,7 @@ public final class WarmStandby implements RehearsedStrategy {
     }
 
     @Override
-    public Course course(Clients clients, Instant start, Instant end) {
+    public StrategyReport report(Clients clients, Instant start, Instant end) {
         Optional<Incident> incident = vault.newestIncident();
         Optional<Assessment> assessment = vault.ledger().assessment();
         Optional<Instant> turned = dns.turns()
@@ -116,7 +116,7 @@ public final class WarmStandby implements RehearsedStrategy {
         List<Report.Span> spans = Timeline.evidence(evidence, slots, start, end);
         spans.addAll(records.spans(start, end));
         spans.addAll(Timeline.dns(dns, start, end));
-        return new Course("warm-standby", incident.map(it -> it.outcome().name()).orElse("NONE"),
+        return new StrategyReport("warm-standby", incident.map(it -> it.outcome().name()).orElse("NONE"),
                 incident.map(Incident::diagnosis).or(() -> assessment.map(Assessment::diagnosis)).orElse("none"),
                 incident.map(Incident::gates).or(() -> assessment.map(Assessment::gates)).orElse(List.of()),
                 incident.map(Incident::verdict).or(() -> assessment.map(Assessment::verdict)).orElse("none"),

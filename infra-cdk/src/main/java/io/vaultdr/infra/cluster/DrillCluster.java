@@ -45,7 +45,7 @@ public final class DrillCluster extends Construct {
     private final Names names;
     private final VaultDrFunction function;
 
-    public DrillCluster(Construct scope, String id, Vault vault, StackFunctions functions, PagingTopic pages) {
+    DrillCluster(Construct scope, String id, Vault vault, StackFunctions functions, PagingTopic pages) {
         super(scope, id);
         this.names = vault.names();
         NodeSettings node = NodeSettings.ofDrill(vault);

@@ -2,9 +2,11 @@ package io.vaultdr.infra.cluster;
 
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.Names;
+import io.vaultdr.infra.construct.PagingTopic;
 import io.vaultdr.infra.construct.VaultDrStack.Synthesis;
 import io.vaultdr.infra.construct.VaultStack;
 import io.vaultdr.infra.function.FunctionSpec.Service;
+import io.vaultdr.infra.function.StackFunctions;
 import io.vaultdr.model.Side;
 
 import software.amazon.awscdk.Stack;
@@ -13,6 +15,7 @@ import software.amazon.awscdk.services.cloudwatch.IWidget;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -49,6 +52,14 @@ public final class MadeClusters {
             stacks.add(standby);
         }
         return stacks;
+    }
+
+    /** Adds the cluster that drills start to {@code stack}, if the vault's drills start one. */
+    public static Optional<DrillCluster> ofDrills(Stack stack, Vault vault, StackFunctions functions,
+            PagingTopic pages) {
+        return vault.bootsDrills()
+                ? Optional.of(new DrillCluster(stack, "Cluster", vault, functions, pages))
+                : Optional.empty();
     }
 
     /** The rows of a dashboard about the nodes of a vault's clusters. */

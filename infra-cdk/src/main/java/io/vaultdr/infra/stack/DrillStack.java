@@ -1,6 +1,6 @@
 package io.vaultdr.infra.stack;
 
-import io.vaultdr.infra.cluster.DrillCluster;
+import io.vaultdr.infra.cluster.MadeClusters;
 import io.vaultdr.infra.config.Config.Lock;
 import io.vaultdr.infra.config.Config.Vault;
 import io.vaultdr.infra.config.VaultSettingsMaker;
@@ -26,7 +26,6 @@ import software.amazon.awscdk.services.stepfunctions.StateMachine;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Drills of a vault, weekly and on request: their workflow, the key that signs their reports, and the bucket that keeps
@@ -53,11 +52,9 @@ public final class DrillStack extends VaultStack {
                 .objectLockEnabled(true)
                 .objectLockDefaultRetention(Buckets.retention(new Lock(365, Lock.Mode.GOVERNANCE))));
         VaultDrFunction drill = functions.deploy(this, new DrillFunction(vault));
-        Optional<DrillCluster> cluster = vault.bootsDrills()
-                ? Optional.of(new DrillCluster(this, "Cluster", vault, functions, pages))
-                : Optional.empty();
-        StateMachine machine = new DrillMachine(this, "Machine", names, region, drill,
-                cluster.map(DrillCluster::function)).machine();
+        var cluster = MadeClusters.ofDrills(this, vault, functions, pages);
+        StateMachine machine = new DrillMachine(this, "Machine", names, region, drill, cluster.map(it -> it.function()))
+                .machine();
         cluster.ifPresent(it -> it.tearDownAfter(machine));
         Rule.Builder.create(this, "Weekly")
                 .ruleName(names.of("drill-weekly"))

@@ -8,7 +8,7 @@ import io.vaultdr.infra.config.Config;
 import io.vaultdr.model.Side;
 import io.vaultdr.rehearsal.Clients;
 import io.vaultdr.rehearsal.Console.Tone;
-import io.vaultdr.rehearsal.Course;
+import io.vaultdr.rehearsal.StrategyReport;
 import io.vaultdr.rehearsal.Operator;
 import io.vaultdr.rehearsal.Pauses;
 import io.vaultdr.rehearsal.RehearsalContext;
@@ -172,14 +172,14 @@ class ActiveActiveVault extends MadeVault implements RehearsedStrategy {
     }
 
     @Override
-    public Course course(Clients clients, Instant start, Instant end) {
+    public StrategyReport report(Clients clients, Instant start, Instant end) {
         Optional<RegionIncident> incident = incident();
         String delays = Stream
                 .of(List.of(VaultConfig.HOME, VaultConfig.DR), List.of(VaultConfig.HOME, VaultConfig.WITNESS),
                         List.of(VaultConfig.DR, VaultConfig.WITNESS))
                 .map(two -> String.join(" to ", two) + " " + oneWay(two.getFirst(), two.getLast()).toMillis() + " ms")
                 .collect(Collectors.joining(", "));
-        return Course.activeActive(incident.map(it -> it.phase().name()).orElse("NONE"), "voters " + layout(),
+        return StrategyReport.activeActive(incident.map(it -> it.phase().name()).orElse("NONE"), "voters " + layout(),
                 incident.map(RegionIncident::decision).orElse("none"), Pauses.of(clients, outages, end),
                 List.of(new Report.Model("the delay between regions, one way", delays,
                         context.delay().isPresent() ? "--delay" : "estimated from the distances, as by config check"),
