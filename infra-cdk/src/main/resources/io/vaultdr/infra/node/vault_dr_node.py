@@ -989,7 +989,7 @@ def write_server_files(node, instance, owner):
 def boot():
     instance = instance_of_metadata()
     CONTEXT.update(instance=instance.id)
-    say("INFO", "instance", f"{instance.address} in {instance.zone}, settings in {instance.parameter}")
+    say("INFO", "instance", f"{instance.address} in {instance.zone}, with {instance.parameter}")
     node, text = read_settings(instance)
     CONTEXT.update(vault=node.vault, side=node.side)
     try:
